@@ -194,6 +194,7 @@ class TidyTest {
                                 "io.balsa.metrics..",
                                 "io.balsa.audit..",
                                 "io.balsa.json..",
+                                "io.balsa.platform..",
                                 "io.balsa.text..",
                                 "io.balsa.tls..",
                                 "io.balsa.logging..")))
@@ -226,12 +227,10 @@ class TidyTest {
     }
 
     @Test
-    void onlyOneHttpClassUsesVertxInternals() {
+    void onlyThreeClassesUseVertxInternals() {
         noClasses()
                 .that()
-                .resideInAPackage("io.balsa.http..")
-                .and()
-                .haveNameNotMatching(".*\\.VertxInternals(\\$.*)?")
+                .haveNameNotMatching(".*\\.(VertxInternals|VertxCodec|VertxHttp)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.vertx..impl..", "io.vertx..internal..")
@@ -252,13 +251,9 @@ class TidyTest {
         noClasses()
                 .that()
                 .resideInAPackage("io.balsa.etcd..")
-                .and()
-                .haveNameNotMatching(".*\\.VertxHttp")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.vertx..impl..",
-                        "io.vertx..internal..",
                         "io.balsa.api..",
                         "io.balsa.http..",
                         "io.balsa.storage..",
@@ -289,6 +284,8 @@ class TidyTest {
                         "io.balsa.etcd..",
                         "io.balsa.transport..",
                         "io.balsa.tls..")
+                .and()
+                .doNotHaveSimpleName("VertxInternals")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.vertx..", "io.netty..")

@@ -43,6 +43,10 @@ public final class Budgets {
         return limits;
     }
 
+    public int reserveSize() {
+        return reserve.size;
+    }
+
     public ResponseMemory memory() {
         return memory;
     }

@@ -20,7 +20,7 @@ public final class ConnectionReserve {
 
     private final Set<ClientBudget> kept = new HashSet<>();
 
-    private final int size;
+    final int size;
 
     ConnectionReserve(int size) {
         this.size = size;

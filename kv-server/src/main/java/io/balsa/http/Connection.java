@@ -4,6 +4,7 @@ import io.balsa.admission.ClientBudget;
 import io.balsa.admission.LoopPacer;
 import io.balsa.admission.ResponseMemory;
 import io.balsa.admission.StallTimeouts;
+import io.balsa.platform.VertxInternals;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -13,6 +14,7 @@ import io.netty.channel.ChannelInboundHandler;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundInvoker;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -90,6 +92,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean closing;
 
     private @Nullable PacedWrites paced;
+    /** Whether the client has closed its sending side, or the whole connection, which looks the same. */
+    private boolean hasInputEnded;
+
     private boolean shuttingDown;
     private boolean resuming;
     private boolean flushScheduled;
@@ -189,7 +194,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             throw new IllegalStateException("Vert.x failed to handle a closed connection", failure);
         }
         var unused = channel.deregister()
-                .addListener(left -> VertxInternals.register(other.context, channel)
+                .addListener(left -> VertxInternals.eventLoop(other.context)
+                        .register(channel)
                         .addListener(arrived -> {
                             dispatcher = other;
                             if (arrived.isSuccess()) {
@@ -437,6 +443,24 @@ final class Connection extends ChannelInboundHandlerAdapter {
             timeouts.readingResumed(dispatcher.nowMillis());
             channel.config().setAutoRead(true);
         }
+        closeIfDeserted();
+    }
+
+    /**
+     * Closes a connection whose client has stopped sending, unless a complete request awaits its response. A wait for
+     * an event ends at once, because the client has probably left, and must not be granted a lock.
+     */
+    void closeIfDeserted() {
+        if (!hasInputEnded) {
+            return;
+        }
+        Exchange first = inFlight.peek();
+        if (first != null && first.waitsForEvents()) {
+            out.flush();
+            abort();
+        } else if (waiting.isEmpty() && (first == null || !first.hasArrived())) {
+            closeWhenSent();
+        }
     }
 
     /** Closes the connection once the requests in flight have their responses. Thread-safe. */
@@ -566,7 +590,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext handler, Object event) {
-        if (slot == null) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            hasInputEnded = true;
+            closeIfDeserted();
+        } else if (slot == null) {
             handler.fireUserEventTriggered(event);
         }
     }

@@ -5,9 +5,11 @@ import io.balsa.admission.ExceededLimit;
 import io.balsa.admission.LoopPacer;
 import io.balsa.admission.SharedBodies;
 import io.balsa.metrics.HttpTimer;
+import io.balsa.platform.VertxInternals;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -24,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,12 @@ import org.slf4j.LoggerFactory;
 /** Dispatches the requests of one event loop's connections to their {@link Route}s. Owned by that loop. */
 final class Dispatcher {
     static final String ENCODER = "responseEncoder";
+
+    /**
+     * The {@code Connection} header of the Java client. Proxies replace this header, or at least remove its first
+     * option, so the value shows that the client is connected directly.
+     */
+    private static final String JAVA_CLIENT = "keep-alive, balsa-java";
 
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
 
@@ -77,7 +84,7 @@ final class Dispatcher {
     /** Sets up a newly accepted connection, or closes it if the server is stopping or even its reserve is full. */
     void connected(NetSocket socket) {
         ChannelHandlerContext last = VertxInternals.lastHandler(socket);
-        server.setAcceptor(last.channel().parent());
+        server.listening.discoverFrom(last.channel());
         Runnable close = () -> {
             var unused = last.close(); // Bypasses Vert.x's handler, which would wait for unsent data.
         };
@@ -87,6 +94,10 @@ final class Dispatcher {
             close.run();
             return;
         }
+        if (budget.exceededLimit() == null) {
+            server.listening.admitted(last.channel());
+        }
+        last.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         ConnectionTimeouts timeouts = new ConnectionTimeouts(last.channel(), server.config.limits(), nowMillis());
 
         Connection connection = new Connection(this, last, timeouts, budget);
@@ -99,7 +110,7 @@ final class Dispatcher {
                         last.name(),
                         "requestDecoder",
                         new StrictDecoder(decoding, timeouts, this::nowMillis, budget::tryEnlarge))
-                .addBefore(last.name(), ENCODER, VertxInternals.responseEncoder())
+                .addBefore(last.name(), ENCODER, VertxCodec.responseEncoder())
                 .addBefore(last.name(), "connection", connection);
         TlsPort tls = server.tls();
         if (tls != null) {
@@ -248,7 +259,7 @@ final class Dispatcher {
     private Route route(Exchange exchange) {
         Route route;
         try {
-            route = exchange.route(routes);
+            route = exchange.route();
         } catch (Refused invalid) {
             checkReserve(exchange); // Clients take the rejection of an invalid request as a sign of a usable server.
             throw invalid;
@@ -275,15 +286,9 @@ final class Dispatcher {
         }
     }
 
-    /**
-     * Returns whether a request comes directly from the Java client, which names its cluster after one response. Python
-     * and Node.js omit {@code User-Agent} too, but they and the proxies spell both of these names in the same style.
-     */
+    /** Returns whether a request comes directly from a Java client that has had a response, and so names its cluster. */
     private static boolean isFromJavaClient(HttpHeaders headers) {
-        List<String> names = headers.entries().stream().map(Map.Entry::getKey).toList();
-        return names.contains("host")
-                && names.contains("Raft-Cluster")
-                && !headers.contains(HttpHeaderNames.USER_AGENT);
+        return JAVA_CLIENT.equals(headers.get(HttpHeaderNames.CONNECTION)) && headers.contains(RequestHead.CLUSTER);
     }
 
     /** Rejects a request whose request line or headers cannot be decoded. */

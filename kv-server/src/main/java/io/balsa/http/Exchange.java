@@ -77,9 +77,9 @@ public final class Exchange {
     }
 
     /** Parses the headers and the query and finds the route. Throws {@link Refused} if the request is invalid. */
-    Route route(Routes routes) {
+    Route route() {
         String target = request.uri();
-        RequestHead read = RequestHead.of(request);
+        RequestHead read = new RequestHead(request);
         head = read;
         if (target.isEmpty() || target.charAt(0) != '/') {
             throw new Refused(Problem.badRequest("the request target must be a path that begins with a slash"));
@@ -88,7 +88,7 @@ public final class Exchange {
             throw new Refused(Problem.of(
                     Problem.NOT_FOUND, "unknown path; see /openapi.yaml for the API, or open /ui/ in a browser"));
         }
-        Parameters given = Parameters.of(target, pathEnd == target.length() ? -1 : pathEnd, routes);
+        Parameters given = Parameters.of(pathEnd == target.length() ? null : target.substring(pathEnd + 1));
         parameters = given;
         boolean isPost = MethodOverride.isUsed(request.method(), given)
                 || request.method().equals(HttpMethod.POST);
@@ -196,10 +196,7 @@ public final class Exchange {
         Resource selected = Objects.requireNonNull(resource);
         Parameter inQuery = selected.parameter();
         byte[] named = inQuery == null ? null : parameters().bytes(inQuery);
-        return named == null
-                ? PercentDecoder.decode(
-                        target(), selected.prefix.length(), pathEnd - selected.suffix.length(), selected.variable)
-                : named;
+        return named == null ? PercentDecoder.decode(rawVariable(), selected.variable) : named;
     }
 
     /** Returns the path variable without decoding it. */
@@ -289,9 +286,16 @@ public final class Exchange {
         // Hold back later pipelined requests: their responses would have to stay in memory until this wait ends.
         pausePipeline();
         this.cancelWait = cancelWait;
+        connection.closeIfDeserted();
         if (connection.isClosed() || connection.isShuttingDown()) {
             endWait();
         }
+    }
+
+    /** Returns whether the response depends on events that may take long, or never happen. */
+    boolean waitsForEvents() {
+        ResponseStream stream = response.stream();
+        return cancelWait != null || (stream != null && !stream.isDownload());
     }
 
     /** Cancels the wait registered with {@link #beginLongWait}, if any. */

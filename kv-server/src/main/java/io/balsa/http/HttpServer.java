@@ -1,6 +1,7 @@
 package io.balsa.http;
 
 import io.balsa.admission.Budgets;
+import io.balsa.admission.ListeningSocket;
 import io.balsa.admission.PortLimits;
 import io.balsa.admission.ProtectedMode;
 import io.balsa.admission.ResponseMemory;
@@ -9,7 +10,6 @@ import io.balsa.logging.QuietLog;
 import io.balsa.logging.SocketFailure;
 import io.balsa.metrics.Metrics;
 import io.balsa.tls.TlsPort;
-import io.netty.channel.Channel;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -37,6 +37,7 @@ public final class HttpServer {
 
     final HttpConfig config;
     final Metrics metrics;
+    final ListeningSocket listening;
 
     /** A rate-limited log for errors that clients may repeat. */
     final QuietLog log = new QuietLog(LoggerFactory.getLogger(HttpServer.class));
@@ -51,8 +52,6 @@ public final class HttpServer {
     private volatile @Nullable AuditLog audit;
     private volatile ProtectedMode protectedMode = ProtectedMode.OFF;
     private volatile @Nullable Dispatcher raftDispatcher;
-    /** The listening socket, which Vert.x reveals only as the parent of a connection. */
-    private volatile @Nullable Channel acceptor;
 
     public HttpServer(HttpConfig config, Metrics metrics, Service service) {
         this(config, new Budgets(config.limits(), metrics), metrics, service);
@@ -65,6 +64,7 @@ public final class HttpServer {
         this.service = service;
         this.port = config.port();
         this.budgets = budgets;
+        this.listening = new ListeningSocket(budgets.reserveSize());
     }
 
     public ResponseMemory memory() {
@@ -179,35 +179,17 @@ public final class HttpServer {
 
     /** Rejects new requests, and completes when those in flight have finished, or after 10 s. */
     public Future<Void> stop() {
-        return stopAccepting().compose(closed -> drain());
+        return listening.close().compose(closed -> drain());
     }
 
     /** Closes all connections without responding to the requests in flight. Does not block; {@link #stop} must follow. */
     public void abort() {
-        var unused = stopAccepting();
+        var unused = listening.close();
         listeners.forEach(listener -> listener.dispatcher().abort());
         Dispatcher raftLoop = raftDispatcher;
         if (raftLoop != null) {
             raftLoop.abort();
         }
-    }
-
-    void setAcceptor(Channel listening) {
-        acceptor = listening;
-    }
-
-    /**
-     * Closes the listening socket. Vert.x would close it only after removing its event loops, and log a stack trace for
-     * each client that connects in between.
-     */
-    private Future<Void> stopAccepting() {
-        Channel listening = acceptor;
-        if (listening == null || !listening.isOpen()) {
-            return Future.succeededFuture();
-        }
-        Promise<Void> closed = Promise.promise();
-        var unused = listening.close().addListener(done -> closed.complete());
-        return closed.future();
     }
 
     private Future<Void> drain() {
@@ -271,8 +253,8 @@ public final class HttpServer {
             Dispatcher dispatcher = new Dispatcher(HttpServer.this, context, raftDispatcher);
             NetServer server = vertx.createNetServer(options()).connectHandler(dispatcher::connected);
             scheduleSweep(vertx, dispatcher);
-            return server.listen(address).map(listening -> {
-                recordPort(listening.actualPort());
+            return server.listen(address).map(bound -> {
+                recordPort(bound.actualPort());
                 return listeners.add(new Listener(context, server, dispatcher));
             });
         }

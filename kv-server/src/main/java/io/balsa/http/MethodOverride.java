@@ -3,7 +3,6 @@ package io.balsa.http;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a PUT or DELETE travel as a POST, which proxies do not repeat: {@code POST /v1/kv/a?method=PUT}. The method is
@@ -27,8 +26,8 @@ final class MethodOverride {
     }
 
     /** Throws {@link Refused} if a header such as {@code X-HTTP-Method-Override} names another method. */
-    static void checkHeader(HttpMethod method, @Nullable String named) {
-        if (named != null && !named.equalsIgnoreCase(method.name())) {
+    static void checkHeaders(HttpMethod method, RequestHead head) {
+        if (head.overridesMethod(method.name())) {
             throw new Refused(Problem.badRequest("headers that override the method are not supported: use the method"
                     + " itself, or send a POST with the parameter method=PUT or method=DELETE"));
         }

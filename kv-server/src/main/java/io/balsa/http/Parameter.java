@@ -1,4 +1,4 @@
 package io.balsa.http;
 
-/** The name of a query parameter that at least one route supports. */
+/** The name of a query parameter. */
 public record Parameter(String name) {}

@@ -3,66 +3,44 @@ package io.balsa.http;
 import io.balsa.text.Durations;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 
 /** The decoded query of one request. The accessors throw {@link Refused} for an invalid value. */
 public final class Parameters {
-    private static final Parameters NONE = new Parameters();
-    private static final byte[] EMPTY = new byte[0];
+    private static final Parameters NONE = new Parameters(Map.of());
     private static final int SHOWN_MAX = 64;
     /** The limit on the parameters of a query, which is more than any route accepts. */
     private static final int COUNT_MAX = 64;
 
-    /** The last parameter of the query, which links to the earlier ones. */
-    private @Nullable Entry last;
-    /** The first parameter name that no route supports. */
-    private @Nullable String unknown;
+    private final Map<String, List<byte[]>> values;
 
-    private int count;
-
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Entry(
-            Parameter name, byte[] value, @Nullable Entry before) {}
-
-    private Parameters() {}
-
-    /** Parses the query of {@code rawUri}. {@code queryStart} is the index of its {@code ?}, or negative if none. */
-    static Parameters of(String rawUri, int queryStart, Routes routes) {
-        if (queryStart < 0 || queryStart == rawUri.length() - 1) {
-            return NONE;
-        }
-        Parameters parameters = new Parameters();
-        int from = queryStart + 1;
-        while (from <= rawUri.length()) {
-            int to = rawUri.indexOf('&', from);
-            to = to < 0 ? rawUri.length() : to;
-            if (to > from) {
-                parameters.add(rawUri, from, to, routes);
-            }
-            from = to + 1;
-        }
-        return parameters;
+    private Parameters(Map<String, List<byte[]>> values) {
+        this.values = values;
     }
 
-    private void add(String raw, int from, int to, Routes routes) {
-        int equals = raw.indexOf('=', from);
-        int nameEnd = equals < 0 || equals > to ? to : equals;
-        Parameter parameter = routes.parameter(raw, from, nameEnd);
-        if (parameter == null) {
-            if (unknown == null) {
-                unknown = raw.substring(from, Math.min(nameEnd, from + SHOWN_MAX));
-            }
-            return;
+    /**
+     * Decodes a raw query. Netty's {@code QueryStringDecoder} would silently change keys: it ends at a {@code #}, and takes
+     * {@code +} for a space.
+     */
+    static Parameters of(@Nullable String query) {
+        if (query == null) {
+            return NONE;
         }
-        if (++count > COUNT_MAX) {
+        StringTokenizer pairs = new StringTokenizer(query, "&");
+        if (pairs.countTokens() > COUNT_MAX) {
             throw bad("a request can have at most " + COUNT_MAX + " parameters");
         }
-        rejectAmbiguousPlus(raw, nameEnd, to, parameter);
-        byte[] value = nameEnd == to
-                ? EMPTY
-                : PercentDecoder.decode(raw, nameEnd + 1, to, "the parameter '" + parameter.name() + "'");
-        last = new Entry(parameter, value, last);
+        Map<String, List<byte[]>> values = new LinkedHashMap<>();
+        while (pairs.hasMoreTokens()) {
+            String[] pair = pairs.nextToken().split("=", 2);
+            byte[] value = decode(pair.length == 1 ? "" : pair[1], "the parameter '" + shown(pair[0]) + "'");
+            values.computeIfAbsent(pair[0], name -> new ArrayList<>(1)).add(value);
+        }
+        return new Parameters(values);
     }
 
     /**
@@ -70,43 +48,35 @@ public final class Parameters {
      * sign, and guessing wrong would read, overwrite or delete the wrong key. It is accepted as a plus sign if the same
      * value encodes a space as {@code %20}.
      */
-    private static void rejectAmbiguousPlus(String raw, int from, int to, Parameter parameter) {
-        int plus = raw.indexOf('+', from);
-        if (plus < 0 || plus >= to) {
-            return;
+    private static byte[] decode(String raw, String what) {
+        if (raw.contains("+") && !raw.contains("%20")) {
+            throw bad(what + " contains an ambiguous '+': use %20 for a space or %2B for a plus sign");
         }
-        int encodedSpace = raw.indexOf("%20", from);
-        if (encodedSpace < 0 || encodedSpace >= to) {
-            throw bad("the parameter '" + parameter.name()
-                    + "' contains an ambiguous '+': use %20 for a space or %2B for a plus sign");
-        }
+        return PercentDecoder.decode(raw, what);
     }
 
-    boolean isEmpty() {
-        return last == null && unknown == null;
+    private static String shown(String name) {
+        return name.substring(0, Math.min(name.length(), SHOWN_MAX));
     }
 
     /** Returns the name of a parameter that is neither in {@code known} nor {@code also}, or null if there is none. */
     @Nullable
     String firstUnsupported(List<Parameter> known, @Nullable Parameter also) {
-        for (Entry given = last; given != null; given = given.before) {
-            if (!known.contains(given.name)
-                    && !given.name.equals(also)
-                    && !given.name.equals(MethodOverride.PARAMETER)) {
-                return given.name.name();
+        for (String name : values.keySet()) {
+            Parameter given = new Parameter(name);
+            if (!known.contains(given) && !given.equals(also) && !given.equals(MethodOverride.PARAMETER)) {
+                return shown(name);
             }
         }
-        return unknown;
+        return null;
     }
 
-    /** Returns a duplicate parameter that is not in {@code repeatable}, or null if there is none. */
+    /** Returns the name of a duplicate parameter that is not in {@code repeatable}, or null if there is none. */
     @Nullable
-    Parameter firstDuplicate(List<Parameter> repeatable) {
-        for (Entry given = last; given != null; given = given.before) {
-            for (Entry other = given.before; other != null; other = other.before) {
-                if (given.name.equals(other.name) && !repeatable.contains(given.name)) {
-                    return given.name;
-                }
+    String firstDuplicate(List<Parameter> repeatable) {
+        for (Map.Entry<String, List<byte[]>> given : values.entrySet()) {
+            if (given.getValue().size() > 1 && !repeatable.contains(new Parameter(given.getKey()))) {
+                return given.getKey();
             }
         }
         return null;
@@ -114,13 +84,7 @@ public final class Parameters {
 
     /** Returns all values of a repeatable parameter, in order. */
     public List<byte[]> all(Parameter parameter) {
-        List<byte[]> values = new ArrayList<>();
-        for (Entry given = last; given != null; given = given.before) {
-            if (given.name.equals(parameter)) {
-                values.add(0, given.value);
-            }
-        }
-        return values;
+        return values.getOrDefault(parameter.name(), List.of());
     }
 
     /** Returns the parameter as a revision number, or -1 if it is absent. */
@@ -140,12 +104,8 @@ public final class Parameters {
     }
 
     public byte @Nullable [] bytes(Parameter parameter) {
-        for (Entry given = last; given != null; given = given.before) {
-            if (given.name.equals(parameter)) {
-                return given.value;
-            }
-        }
-        return null;
+        List<byte[]> given = all(parameter);
+        return given.isEmpty() ? null : given.get(given.size() - 1);
     }
 
     /** Returns the value as text, truncated to 64 bytes, or null if the parameter is absent. */

@@ -1,49 +1,58 @@
 package io.balsa.http;
 
 import io.balsa.admission.ProxyCredentials;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The request headers that the server uses, parsed and validated in one pass. */
+/** The request headers that the server uses, with Balsa's rules for them. */
 public final class RequestHead {
+    static final CharSequence CLUSTER = Headers.of("Raft-Cluster");
+
+    private static final CharSequence AUTHORIZATION = Headers.of("Authorization");
+    private static final CharSequence FETCH_SITE = Headers.of("Sec-Fetch-Site");
+    private static final CharSequence FORWARD = Headers.of("Raft-Forward");
+    private static final CharSequence HEARTBEAT = Headers.of("Watch-Heartbeat");
+    private static final CharSequence IDEMPOTENCY_KEY = Headers.of("Idempotency-Key");
+    private static final CharSequence IDEMPOTENCY_SINCE = Headers.of("Idempotency-Since");
+    private static final CharSequence IF_FENCE = Headers.of("If-Fence");
+    private static final CharSequence IF_UNMODIFIED_SINCE = Headers.of("If-Unmodified-Since");
+    private static final CharSequence LAST_EVENT_ID = Headers.of("Last-Event-ID");
+
+    private static final List<CharSequence> SINGLE =
+            List.of(AUTHORIZATION, CLUSTER, HttpHeaderNames.CONTENT_LENGTH, IDEMPOTENCY_KEY);
+    private static final List<CharSequence> RANGES = List.of(Headers.of("Range"), Headers.of("Content-Range"));
+    private static final List<CharSequence> METHOD_OVERRIDES = Stream.of(
+                    "X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override")
+            .map(Headers::of)
+            .toList();
+
     /** Values of {@code Content-Encoding} that leave the body as it is. Some programs send their character set there. */
     private static final Set<String> NO_CODING = Set.of("", "identity", "utf-8");
 
-    private @Nullable String ifMatch;
-    private @Nullable String ifNoneMatch;
-    private @Nullable String ifFence;
-    private @Nullable String idempotencyKey;
-    private long idempotencySince = -1;
-    private @Nullable String lastEventId;
-    private @Nullable String authorization;
-    private @Nullable String accept;
-    private @Nullable String host;
-    private @Nullable String origin;
-    private @Nullable String fetchSite;
-    private @Nullable String contentType;
-    private @Nullable String cluster;
-    private boolean expectsContinue;
-    private @Nullable String unsupportedForWrites;
-    private @Nullable String methodOverride;
-    private boolean forward;
-    private boolean wantsHeartbeats;
-    private boolean chunked;
-    private long contentLength = -1;
-    private int hosts;
+    private final HttpHeaders headers;
+    private final boolean isHttp10;
 
-    private RequestHead() {}
+    /** Throws {@link Refused} if the headers are invalid. */
+    RequestHead(HttpRequest request) {
+        headers = request.headers();
+        isHttp10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        checkCounts();
+        checkHost();
+        checkValues();
+    }
 
-    /** Parses the headers. Throws {@link Refused} if they are invalid. */
-    static RequestHead of(HttpRequest request) {
-        RequestHead head = new RequestHead();
+    private void checkCounts() {
         int count = 0;
-        for (Map.Entry<String, String> header : request.headers()) {
+        // size() counts only different names.
+        for (var all = headers.iteratorCharSequence(); all.hasNext(); all.next()) {
             count++;
-            head.parseHeader(header.getKey(), header.getValue());
         }
         if (count > Limits.HEADERS_MAX) {
             throw new Refused(Problem.of(
@@ -52,174 +61,23 @@ public final class RequestHead {
                     .with("limit", Limits.HEADERS_MAX)
                     .with("actual", count));
         }
-        boolean isHttp10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
-        if (head.hosts > 1 || (head.hosts == 0 && !isHttp10)) {
-            throw bad("a request must have exactly one Host header, not " + head.hosts);
+        for (CharSequence name : SINGLE) {
+            if (all(name).size() > 1) {
+                throw bad("duplicate " + name + " header");
+            }
         }
-        head.expectsContinue &= !isHttp10; // HTTP/1.0 has no 100 Continue (RFC 9110, 10.1.1).
-        return head;
-    }
-
-    public @Nullable String ifMatch() {
-        return ifMatch;
-    }
-
-    public @Nullable String ifNoneMatch() {
-        return ifNoneMatch;
-    }
-
-    /** Returns {@code If-Fence}: the lock that the client believes it holds, as {@code NAME=FENCE}. */
-    public @Nullable String ifFence() {
-        return ifFence;
-    }
-
-    public @Nullable String idempotencyKey() {
-        return idempotencyKey;
-    }
-
-    /** Returns a revision that the store had before the first attempt of this write, or -1 if not specified. */
-    public long idempotencySince() {
-        return idempotencySince;
-    }
-
-    /** Returns the position at which to resume an interrupted event stream. */
-    public @Nullable String lastEventId() {
-        return lastEventId;
-    }
-
-    /** Returns the Authorization header, unless it is meant for a proxy. */
-    public @Nullable String authorization() {
-        return ProxyCredentials.discard(authorization);
-    }
-
-    public @Nullable String accept() {
-        return accept;
-    }
-
-    @Nullable
-    String host() {
-        return host;
-    }
-
-    @Nullable
-    String origin() {
-        return origin;
-    }
-
-    /** Returns the {@code Sec-Fetch-Site} header that browsers send, such as {@code cross-site}. */
-    @Nullable
-    String fetchSite() {
-        return fetchSite;
-    }
-
-    public @Nullable String contentType() {
-        return contentType;
-    }
-
-    /** Returns {@code Raft-Cluster}: the UUID of the cluster that the client expects. */
-    public @Nullable String cluster() {
-        return cluster;
-    }
-
-    /** Returns whether {@code Raft-Forward} is set, the header form of {@link Route#FORWARD}. */
-    public boolean forward() {
-        return forward;
-    }
-
-    /** Returns whether {@code Watch-Heartbeat} is set. */
-    public boolean wantsHeartbeats() {
-        return wantsHeartbeats;
-    }
-
-    /** Returns why a write cannot obey one of the headers, or null if there is no such header. */
-    @Nullable
-    String unsupportedForWrites() {
-        return unsupportedForWrites;
-    }
-
-    /** Returns the method that {@code X-HTTP-Method-Override} or a similar header names. */
-    @Nullable
-    String methodOverride() {
-        return methodOverride;
-    }
-
-    boolean expectsContinue() {
-        return expectsContinue;
-    }
-
-    boolean isChunked() {
-        return chunked;
-    }
-
-    /** Returns the {@code Content-Length}, or -1 if absent. */
-    long contentLength() {
-        return contentLength;
-    }
-
-    boolean hasBody() {
-        return chunked || contentLength > 0;
-    }
-
-    /** Returns whether an unwanted body is small enough to discard, so that the connection can stay open. */
-    boolean isBodyDiscardable() {
-        return !chunked && !expectsContinue && contentLength <= Limits.DISCARD_BYTES_MAX;
-    }
-
-    /** Parses one header. Switching on the name's length avoids most string comparisons. */
-    private void parseHeader(String name, String value) {
-        switch (name.length()) {
-            case 4 -> {
-                if (name.equalsIgnoreCase("Host")) {
-                    hosts++;
-                    host = value;
-                    checkHost(value);
-                }
-            }
-            case 6 -> {
-                if (name.equalsIgnoreCase("Accept")) {
-                    accept = accept == null ? value : accept + "," + value;
-                } else if (name.equalsIgnoreCase("Expect")) {
-                    expect(value);
-                } else if (name.equalsIgnoreCase("Origin")) {
-                    origin = value;
-                }
-            }
-            case 8 -> parseConditionalHeader(name, value);
-            case 12 -> parseHeaderOfLength12(name, value);
-            case 13 -> parseHeaderOfLength13(name, value);
-            case 14 -> {
-                if (name.equalsIgnoreCase("Content-Length")) {
-                    contentLength = length(value);
-                } else if (name.equalsIgnoreCase("Sec-Fetch-Site")) {
-                    fetchSite = value;
-                }
-            }
-            case 15 -> {
-                if (name.equalsIgnoreCase("Idempotency-Key")) {
-                    if (idempotencyKey != null) {
-                        throw bad("duplicate Idempotency-Key header");
-                    }
-                    idempotencyKey = value;
-                } else if (name.equalsIgnoreCase("Watch-Heartbeat")) {
-                    wantsHeartbeats = value.equalsIgnoreCase("true");
-                }
-            }
-            case 17 -> {
-                if (name.equalsIgnoreCase("Transfer-Encoding")) {
-                    transferEncoding(value);
-                } else if (name.equalsIgnoreCase("Idempotency-Since")) {
-                    idempotencySince = revision(value);
-                } else {
-                    parseUnsupportedHeader(name, value);
-                }
-            }
-            case 5, 16, 19, 22 -> parseUnsupportedHeader(name, value);
-            default -> {}
+        if (all(IF_FENCE).size() > 1) {
+            throw bad("duplicate If-Fence header; a write accepts only one fencing token");
         }
     }
 
-    /** Rejects characters that make parsers disagree on where the host name ends (RFC 9112, 3.2). */
-    private static void checkHost(String host) {
+    /** Also rejects characters that make parsers disagree on where the host name ends (RFC 9112, 3.2). */
+    private void checkHost() {
+        List<String> hosts = all(HttpHeaderNames.HOST);
+        if (hosts.size() > 1 || (hosts.isEmpty() && !isHttp10)) {
+            throw bad("a request must have exactly one Host header, not " + hosts.size());
+        }
+        String host = hosts.isEmpty() ? "" : hosts.get(0);
         for (int i = 0; i < host.length(); i++) {
             char c = host.charAt(i);
             if (c <= ' ' || c == '/' || c == '?' || c == '#' || c == '@' || c == '\\') {
@@ -228,93 +86,165 @@ public final class RequestHead {
         }
     }
 
-    private void parseHeaderOfLength12(String name, String value) {
-        if (name.equalsIgnoreCase("Content-Type")) {
-            contentType = value;
-        } else if (name.equalsIgnoreCase("Raft-Cluster")) {
-            if (cluster != null) {
-                throw bad("duplicate Raft-Cluster header");
+    private void checkValues() {
+        String coding = joined(HttpHeaderNames.TRANSFER_ENCODING);
+        if (coding != null && !coding.equalsIgnoreCase("chunked")) {
+            throw bad("Transfer-Encoding must be chunked, and may appear only once");
+        }
+        for (String expectation : all(HttpHeaderNames.EXPECT)) {
+            if (!expectation.equalsIgnoreCase("100-continue")) {
+                throw bad("the Expect header supports only 100-continue");
             }
-            cluster = value;
-        } else if (name.equalsIgnoreCase("Raft-Forward")) {
-            forward = value.equalsIgnoreCase("true");
-            if (!forward && !value.equalsIgnoreCase("false")) {
+        }
+        for (String forward : all(FORWARD)) {
+            if (!forward.equalsIgnoreCase("true") && !forward.equalsIgnoreCase("false")) {
                 throw bad("the Raft-Forward header must be true or false");
             }
         }
-    }
-
-    private void parseHeaderOfLength13(String name, String value) {
-        if (name.equalsIgnoreCase("If-None-Match")) {
-            ifNoneMatch = ifNoneMatch == null ? value : ifNoneMatch + "," + value;
-        } else if (name.equalsIgnoreCase("Authorization")) {
-            if (authorization != null) {
-                throw bad("duplicate Authorization header");
-            }
-            authorization = value;
-        } else if (name.equalsIgnoreCase("Last-Event-ID")) {
-            lastEventId = value;
-        } else {
-            parseUnsupportedHeader(name, value);
-        }
-    }
-
-    /** Records a header that the server does not obey, and must therefore reject where it matters. */
-    private void parseUnsupportedHeader(String name, String value) {
-        switch (name.toLowerCase(Locale.ROOT)) {
-            case "range", "content-range" ->
-                unsupportedForWrites = name + " is not supported: a write applies to the complete value";
-            case "content-encoding" -> {
-                if (!NO_CODING.contains(value.toLowerCase(Locale.ROOT))) {
-                    unsupportedForWrites = "Content-Encoding is not supported: send the body uncompressed,"
-                            + " or omit the header to store the compressed bytes";
-                }
-            }
-            case "if-unmodified-since" ->
-                unsupportedForWrites = "If-Unmodified-Since is not supported: send If-Match with the key's ETag";
-            case "x-http-method-override", "x-http-method", "x-method-override" -> methodOverride = value;
-            default -> {}
-        }
-    }
-
-    private void parseConditionalHeader(String name, String value) {
-        if (name.equalsIgnoreCase("If-Match")) {
-            ifMatch = ifMatch == null ? value : ifMatch + "," + value;
-        } else if (name.equalsIgnoreCase("If-Fence")) {
-            if (ifFence != null) {
-                throw bad("duplicate If-Fence header; a write accepts only one fencing token");
-            }
-            ifFence = value;
-        }
-    }
-
-    private void expect(String value) {
-        if (!value.equalsIgnoreCase("100-continue")) {
-            throw bad("the Expect header supports only 100-continue");
-        }
-        expectsContinue = true;
-    }
-
-    private void transferEncoding(String value) {
-        if (chunked || !value.equalsIgnoreCase("chunked")) {
-            throw bad("Transfer-Encoding must be chunked, and may appear only once");
-        }
-        chunked = true;
-    }
-
-    private static long length(String value) {
-        try {
-            return Long.parseLong(value);
-        } catch (NumberFormatException notANumber) {
-            throw bad("Content-Length must be a number");
-        }
-    }
-
-    private static long revision(String value) {
-        if (!value.matches("[0-9]{1,18}")) {
+        String since = last(IDEMPOTENCY_SINCE);
+        if (since != null && !since.matches("[0-9]{1,18}")) {
             throw bad("Idempotency-Since must be a revision number, as returned in the Kv-Revision header");
         }
-        return Long.parseLong(value);
+    }
+
+    public @Nullable String ifMatch() {
+        return joined(HttpHeaderNames.IF_MATCH);
+    }
+
+    public @Nullable String ifNoneMatch() {
+        return joined(HttpHeaderNames.IF_NONE_MATCH);
+    }
+
+    /** Returns {@code If-Fence}: the lock that the client believes it holds, as {@code NAME=FENCE}. */
+    public @Nullable String ifFence() {
+        return headers.get(IF_FENCE);
+    }
+
+    public @Nullable String idempotencyKey() {
+        return headers.get(IDEMPOTENCY_KEY);
+    }
+
+    /** Returns a revision that the store had before the first attempt of this write, or -1 if not specified. */
+    public long idempotencySince() {
+        String since = last(IDEMPOTENCY_SINCE);
+        return since == null ? -1 : Long.parseLong(since);
+    }
+
+    /** Returns the position at which to resume an interrupted event stream. */
+    public @Nullable String lastEventId() {
+        return last(LAST_EVENT_ID);
+    }
+
+    /** Returns the Authorization header, unless it is meant for a proxy. */
+    public @Nullable String authorization() {
+        return ProxyCredentials.discard(headers.get(AUTHORIZATION));
+    }
+
+    public @Nullable String accept() {
+        return joined(HttpHeaderNames.ACCEPT);
+    }
+
+    @Nullable
+    String host() {
+        return headers.get(HttpHeaderNames.HOST);
+    }
+
+    @Nullable
+    String origin() {
+        return last(HttpHeaderNames.ORIGIN);
+    }
+
+    /** Returns the {@code Sec-Fetch-Site} header that browsers send, such as {@code cross-site}. */
+    @Nullable
+    String fetchSite() {
+        return last(FETCH_SITE);
+    }
+
+    public @Nullable String contentType() {
+        return last(HttpHeaderNames.CONTENT_TYPE);
+    }
+
+    /** Returns {@code Raft-Cluster}: the UUID of the cluster that the client expects. */
+    public @Nullable String cluster() {
+        return headers.get(CLUSTER);
+    }
+
+    /** Returns whether {@code Raft-Forward} is set, the header form of {@link Route#FORWARD}. */
+    public boolean forward() {
+        return "true".equalsIgnoreCase(last(FORWARD));
+    }
+
+    /** Returns whether {@code Watch-Heartbeat} is set. */
+    public boolean wantsHeartbeats() {
+        return "true".equalsIgnoreCase(last(HEARTBEAT));
+    }
+
+    /** Returns why a write cannot obey one of the headers, or null if there is no such header. */
+    @Nullable
+    String unsupportedForWrites() {
+        for (CharSequence name : RANGES) {
+            if (headers.contains(name)) {
+                return name + " is not supported: a write applies to the complete value";
+            }
+        }
+        for (String coding : all(HttpHeaderNames.CONTENT_ENCODING)) {
+            if (!NO_CODING.contains(coding.toLowerCase(Locale.ROOT))) {
+                return "Content-Encoding is not supported: send the body uncompressed,"
+                        + " or omit the header to store the compressed bytes";
+            }
+        }
+        return headers.contains(IF_UNMODIFIED_SINCE)
+                ? "If-Unmodified-Since is not supported: send If-Match with the key's ETag"
+                : null;
+    }
+
+    /** Returns whether {@code X-HTTP-Method-Override} or a similar header names a different method. */
+    boolean overridesMethod(String method) {
+        for (CharSequence name : METHOD_OVERRIDES) {
+            String named = last(name);
+            if (named != null && !named.equalsIgnoreCase(method)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean expectsContinue() {
+        return headers.contains(HttpHeaderNames.EXPECT)
+                && !isHttp10; // HTTP/1.0 has no 100 Continue (RFC 9110, 10.1.1).
+    }
+
+    boolean isChunked() {
+        return headers.contains(HttpHeaderNames.TRANSFER_ENCODING);
+    }
+
+    /** Returns the {@code Content-Length}, which the decoder has validated, or -1 if absent. */
+    long contentLength() {
+        String length = headers.get(HttpHeaderNames.CONTENT_LENGTH);
+        return length == null ? -1 : Long.parseLong(length);
+    }
+
+    boolean hasBody() {
+        return isChunked() || contentLength() > 0;
+    }
+
+    /** Returns whether an unwanted body is small enough to discard, so that the connection can stay open. */
+    boolean isBodyDiscardable() {
+        return !isChunked() && !expectsContinue() && contentLength() <= Limits.DISCARD_BYTES_MAX;
+    }
+
+    private List<String> all(CharSequence name) {
+        return headers.getAll(name);
+    }
+
+    private @Nullable String last(CharSequence name) {
+        List<String> values = all(name);
+        return values.isEmpty() ? null : values.get(values.size() - 1);
+    }
+
+    private @Nullable String joined(CharSequence name) {
+        List<String> values = all(name);
+        return values.isEmpty() ? null : String.join(",", values);
     }
 
     private static Refused bad(String detail) {

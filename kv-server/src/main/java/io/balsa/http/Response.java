@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The response of an {@link Exchange}. Set its headers, then call one {@code send} method or {@code stream}. Owned by the event loop. */
 public final class Response {
     private final Exchange exchange;
-    private final MultiMap headers = VertxInternals.headers();
+    private final MultiMap headers = VertxCodec.headers();
     boolean closesConnection;
     /** The error code, for the audit log. */
     @Nullable
@@ -188,8 +188,8 @@ public final class Response {
         }
         HttpVersion version = isHttp10 ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
         pending = stream == null
-                ? VertxInternals.response(version, status, headers, content)
-                : VertxInternals.responseHead(version, status, headers);
+                ? VertxCodec.response(version, status, headers, content)
+                : VertxCodec.responseHead(version, status, headers);
         exchange.connection.onResponseReady(exchange);
     }
 

@@ -34,6 +34,11 @@ public final class ResponseStream {
             return false;
         }
 
+        /** Returns whether the stream ends without waiting for events, so that it outlasts the client's input. */
+        default boolean isDownload() {
+            return false;
+        }
+
         /** Releases the source's resources. Called once, when the stream ends or the client disconnects. */
         void closed();
     }
@@ -101,6 +106,11 @@ public final class ResponseStream {
         if (connection.isShuttingDown()) {
             stopping();
         }
+        connection.closeIfDeserted();
+    }
+
+    boolean isDownload() {
+        return source.isDownload();
     }
 
     void proceed() {

@@ -168,14 +168,14 @@ public final class Route {
 
     /** Throws {@link Refused} if the request has a parameter, body or header that this route does not accept. */
     void check(Parameters given, RequestHead head) {
-        String unsupported = given.isEmpty() ? null : given.firstUnsupported(parameters, resource.parameter());
+        String unsupported = given.firstUnsupported(parameters, resource.parameter());
         if (unsupported != null) {
             throw new Refused(Problem.badRequest("unknown parameter '" + unsupported + "' for " + this
                     + "; supported parameters: " + knownParameters()));
         }
-        Parameter repeated = given.firstDuplicate(repeatable);
+        String repeated = given.firstDuplicate(repeatable);
         if (repeated != null) {
-            throw new Refused(Problem.badRequest("duplicate parameter '" + repeated.name() + "'"));
+            throw new Refused(Problem.badRequest("duplicate parameter '" + repeated + "'"));
         }
         if (!takesBody && head.hasBody()) {
             throw new Refused(Problem.badRequest(this + " does not accept a body"));
@@ -183,7 +183,7 @@ public final class Route {
         if (!takesFence && head.ifFence() != null) {
             throw new Refused(Problem.badRequest(this + " does not accept If-Fence, which applies only to key writes"));
         }
-        MethodOverride.checkHeader(method, head.methodOverride());
+        MethodOverride.checkHeaders(method, head);
         if (!method.equals(HttpMethod.GET)) {
             checkWriteHeaders(head);
         }
@@ -199,10 +199,6 @@ public final class Route {
             throw new Refused(Problem.badRequest(this + " does not accept If-Match or If-None-Match. They apply to a"
                     + " PUT or DELETE of a single key; a transaction or batch has its conditions in the body"));
         }
-    }
-
-    List<Parameter> parameters() {
-        return parameters;
     }
 
     private String knownParameters() {

@@ -47,7 +47,6 @@ public final class Routes {
     private final Loop loop;
     private final Map<String, Resource> constant = new HashMap<>();
     private final List<Resource> variable = new ArrayList<>();
-    private final List<Parameter> parameters = new ArrayList<>(List.of(MethodOverride.PARAMETER));
     private final List<CommonHeader> commonHeaders = new ArrayList<>();
     private final List<Route> registered = new ArrayList<>();
     private @Nullable Guard guard;
@@ -199,38 +198,13 @@ public final class Routes {
         return route.permission;
     }
 
-    /**
-     * Collects the routes' query parameters and adds the permission checks. Called once, after all routes are
-     * registered.
-     */
+    /** Adds the permission checks. Called once, after all routes are registered. */
     void complete() {
         for (Route route : registered) {
-            addParameter(route.resource.parameter());
-            route.parameters().forEach(this::addParameter);
             if (guard != null) {
                 route.handler = guard.protect(permissionOf(route), route.handler);
             }
         }
-    }
-
-    private void addParameter(@Nullable Parameter parameter) {
-        if (parameter != null && !parameters.contains(parameter)) {
-            parameters.add(parameter);
-        }
-    }
-
-    /**
-     * Returns the query parameter whose name is in {@code raw} between {@code from} and {@code to}, or null if no route
-     * supports it.
-     */
-    @Nullable
-    Parameter parameter(String raw, int from, int to) {
-        for (Parameter parameter : parameters) {
-            if (parameter.name().length() == to - from && raw.startsWith(parameter.name(), from)) {
-                return parameter;
-            }
-        }
-        return null;
     }
 
     /** Returns the resource for the path of {@code uri}, ignoring the query, or null if there is none. */

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * URL to its path, and reports a request's progress to {@link ConnectionTimeouts}. Owned by the connection's event
  * loop.
  */
-final class StrictDecoder extends VertxInternals.RequestDecoder {
+final class StrictDecoder extends VertxCodec.RequestDecoder {
     private static final byte LF = '\n';
 
     private final ConnectionTimeouts times;

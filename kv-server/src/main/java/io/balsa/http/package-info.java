@@ -21,7 +21,7 @@
  *   <li>Every buffer, connection and wait is bounded by {@link io.balsa.http.HttpConfig} or
  *       {@link io.balsa.http.Limits}.
  *   <li>Paths and queries are decoded from the raw bytes, because path normalization would merge different keys.
- *   <li>Only {@code VertxInternals} uses internal Vert.x classes.
+ *   <li>Only {@code VertxCodec} uses internal Vert.x classes directly.
  *   <li>{@code ReplyQueue} passes all replies of one Raft turn to an event loop with a single wake-up.
  * </ul>
  */

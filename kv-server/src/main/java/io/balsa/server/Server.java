@@ -30,6 +30,7 @@ import io.balsa.node.StorageException;
 import io.balsa.node.TurnBudget;
 import io.balsa.node.loop.RaftLoop;
 import io.balsa.node.loop.RaftThread;
+import io.balsa.platform.VertxInternals;
 import io.balsa.server.auth.AuthenticationGuard;
 import io.balsa.server.auth.OperatorToken;
 import io.balsa.server.auth.TokenExpiry;
@@ -58,7 +59,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -464,7 +464,7 @@ public final class Server implements AutoCloseable {
     /** Returns the event loops, which run all of the server's work except background tasks such as checkpoints. */
     public List<Executor> eventLoops() {
         List<Executor> loops = new ArrayList<>(List.of(peers.transport().thread()));
-        ((VertxInternal) vertx).nettyEventLoopGroup().forEach(loops::add);
+        VertxInternals.eventLoops(vertx).forEach(loops::add);
         return loops;
     }
 

@@ -2,6 +2,7 @@ package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
 import io.balsa.node.SpaceStatus;
+import io.balsa.platform.VertxInternals;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Vertx;
@@ -107,7 +108,7 @@ final class Acceptor {
         connection.start();
         if (tls != null) {
             tls.accept(
-                    Wire.channel(socket),
+                    VertxInternals.channel(socket),
                     () -> reject(connection, "the peer uses plain text, but this server requires TLS"));
         }
     }

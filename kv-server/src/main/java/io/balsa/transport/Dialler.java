@@ -1,12 +1,12 @@
 package io.balsa.transport;
 
 import io.balsa.logging.QuietLog;
+import io.balsa.platform.VertxInternals;
 import io.balsa.tls.TlsPort;
 import io.netty.util.NetUtil;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
@@ -65,7 +65,7 @@ final class Dialler {
      * was just closed. Netty would give it that socket's pending event, and log a failed read.
      */
     private Future<NetSocket> connectInNextTask(int port, String ip) {
-        Promise<String> nextTask = ((ContextInternal) context).promise();
+        Promise<String> nextTask = VertxInternals.promise(context);
         context.runOnContext(nothing -> nextTask.complete(ip));
         return nextTask.future().compose(host -> client.connect(port, host));
     }
@@ -75,11 +75,11 @@ final class Dialler {
     }
 
     private Future<NetSocket> encrypt(TlsPort port, NetSocket socket, HostAndPort address) {
-        Promise<NetSocket> encrypted = ((ContextInternal) context).promise();
+        Promise<NetSocket> encrypted = VertxInternals.promise(context);
         socket.exceptionHandler(failure -> {
             // The TLS handshake callback below reports the failure.
         });
-        port.open(Wire.channel(socket), failure -> {
+        port.open(VertxInternals.channel(socket), failure -> {
             if (failure == null) {
                 encrypted.complete(socket);
             } else if (port.isOptional() && !failure.isTimeout()) {

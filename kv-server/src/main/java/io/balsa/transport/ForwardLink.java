@@ -1,6 +1,7 @@
 package io.balsa.transport;
 
 import io.balsa.node.PeerLink;
+import io.balsa.platform.VertxInternals;
 import io.netty.channel.EventLoop;
 import io.vertx.core.net.NetSocket;
 import java.nio.BufferUnderflowException;
@@ -33,7 +34,7 @@ final class ForwardLink implements PeerLink {
         if (state != State.NEGOTIATING) {
             return;
         }
-        EventLoop loop = Wire.channel(socket).eventLoop();
+        EventLoop loop = VertxInternals.channel(socket).eventLoop();
         pendingRequests
                 .send(socket, OFFER, OFFER_MILLIS_MAX)
                 .onComplete(response -> loop.execute(() -> {

@@ -6,6 +6,7 @@ import io.balsa.logging.SocketFailure;
 import io.balsa.node.PeerLink;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.Transport;
+import io.balsa.platform.VertxInternals;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
@@ -15,7 +16,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
@@ -371,7 +371,7 @@ public final class TcpTransport implements Transport {
 
     /** Returns the transport's event loop, which also runs the Raft loop. */
     public ScheduledExecutorService thread() {
-        return ((ContextInternal) context).nettyEventLoop();
+        return VertxInternals.eventLoop(context);
     }
 
     /** Returns the Vert.x context of {@link #thread}, for serving client connections on Raft's event loop. */

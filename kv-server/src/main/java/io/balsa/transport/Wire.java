@@ -1,14 +1,12 @@
 package io.balsa.transport;
 
+import io.balsa.platform.VertxInternals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
 
@@ -22,7 +20,7 @@ final class Wire {
         try {
             encoder.accept(out);
             // Vert.x does not release the buffer, so it is retained here until the write completes.
-            return socket.write(BufferInternal.buffer(out.retain())).onComplete(written -> out.release());
+            return socket.write(VertxInternals.buffer(out.retain())).onComplete(written -> out.release());
         } finally {
             out.release();
         }
@@ -30,17 +28,13 @@ final class Wire {
 
     /** Passes each read to {@code reader} without Vert.x's copy to the heap. A buffer is valid only during that call. */
     static void onRead(NetSocket socket, Consumer<Buffer> reader) {
-        ((NetSocketInternal) socket).messageHandler(message -> {
+        VertxInternals.onMessage(socket, message -> {
             try {
-                reader.accept(BufferInternal.buffer((ByteBuf) message));
+                reader.accept(VertxInternals.buffer((ByteBuf) message));
             } finally {
                 ((ByteBuf) message).release();
             }
         });
-    }
-
-    static Channel channel(NetSocket socket) {
-        return ((NetSocketInternal) socket).channelHandlerContext().channel();
     }
 
     /**
@@ -48,7 +42,7 @@ final class Wire {
      * read. Closing from the first handler of the pipeline bypasses the TLS handler, which would also wait.
      */
     static void abort(NetSocket socket) {
-        ChannelHandlerContext first = channel(socket).pipeline().firstContext();
+        ChannelHandlerContext first = VertxInternals.channel(socket).pipeline().firstContext();
         if (first != null) { // Null if the channel is already closed.
             ChannelFuture unused = first.close();
         }

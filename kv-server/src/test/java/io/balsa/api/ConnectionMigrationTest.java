@@ -10,6 +10,7 @@ import io.balsa.tls.TlsPort;
 import io.vertx.core.Context;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -346,5 +347,65 @@ class ConnectionMigrationTest {
         } finally {
             disk.countDown();
         }
+    }
+
+    @Test
+    void clientThatClosesItsSendingSideGetsTheResponsesToItsCompleteRequests() throws IOException {
+        String large = "y".repeat(70_000);
+        String third = put("third", "xx");
+        for (String incomplete : new String[] {"", third.substring(0, third.length() - 1)}) {
+            try (RawConnection wire = wire()) {
+                server.node.hold();
+                long writes = server.node.writes();
+                wire.send(put("half", large) + get("/v1/kv/half?raw") + incomplete)
+                        .shutdownOutput();
+                await().during(Duration.ofMillis(100)).until(() -> server.node.writes() == writes + 1);
+                server.node.release();
+                assertThat(wire.readResponse()).startsWith("HTTP/1.1 20");
+                assertThat(wire.readResponse()).endsWith(large);
+                assertThat(wire.isClosedByServer()).isTrue();
+                assertThat(server.node.writes()).isEqualTo(writes + 1);
+            }
+        }
+        awaitNoConnection();
+    }
+
+    /** The server cannot tell these from clients that have left. */
+    @Test
+    void watchesAndLockWaitsEndWhenTheClientClosesItsSendingSide() throws IOException {
+        String lock = "POST /v1/locks/a?wait=60s HTTP/1.1\r\n" + HOST + "Content-Length: 13\r\n\r\n{\"ttl\":\"60s\"}";
+        try (RawConnection holder = wire()) {
+            assertThat(holder.send(lock).readResponse()).startsWith("HTTP/1.1 20");
+        }
+        for (String request : new String[] {lock, get("/v1/watch?prefix=w"), get("/v1/watch?prefix=w&wait=60s")}) {
+            for (boolean isAtOnce : new boolean[] {false, true}) {
+                try (RawConnection wire = wire()) {
+                    int before = waits();
+                    wire.send(request);
+                    await().until(() -> isAtOnce || waits() == before + 1);
+                    wire.shutdownOutput();
+                    assertThat(wire.readUntilClosed()).doesNotContain("HTTP/1.1 4", "fence");
+                    awaitNoConnection();
+                    await().until(() -> server.node.watches.size() == 0);
+                }
+            }
+        }
+        try (RawConnection wire = wire()) {
+            await().untilAsserted(
+                            () -> assertThat(wire.send(get("/v1/locks/a?queue")).readResponse())
+                                    .contains("\"queue\":[]"));
+        }
+    }
+
+    @Test
+    void backupIsCompleteForAClientThatClosesItsSendingSide() throws IOException {
+        try (RawConnection wire = wire()) {
+            wire.send(get("/v1/snapshot")).shutdownOutput();
+            assertThat(wire.readUntilClosed()).startsWith("HTTP/1.1 200 ").endsWith("\r\n0\r\n\r\n");
+        }
+    }
+
+    private int waits() {
+        return server.node.lockWaits() + server.node.watches.size();
     }
 }

@@ -56,7 +56,7 @@ final class ConnectionReserveTest {
     }
 
     private String ofJavaClient(String line, String... headers) {
-        return request(line, clusterHeader, String.join("", headers)).replace("Host:", "host:");
+        return request(line, "Connection: keep-alive, balsa-java\r\n", clusterHeader, String.join("", headers));
     }
 
     private String metrics() {
@@ -87,8 +87,8 @@ final class ConnectionReserveTest {
             for (String request : List.of(
                     request(line),
                     request(line, clusterHeader), // As from Python, Node.js or nginx.
-                    ofJavaClient(line).replace("Raft-Cluster:", "raft-cluster:"), // As from HAProxy.
-                    ofJavaClient(line, "User-Agent: other\r\n"))) {
+                    ofJavaClient(line).replace("keep-alive, ", ""), // As from HAProxy.
+                    ofJavaClient(line).replace(clusterHeader, ""))) { // A client's first request.
                 assertThat(connect().send(request).readResponse())
                         .as(request)
                         .doesNotContain(REFUSED)

@@ -144,6 +144,22 @@ class ProtocolTest {
         }
     }
 
+    @Test
+    void hashSignAndSemicolonStayPartOfAKey() throws IOException {
+        for (String target : new String[] {"/v1/kv/a#b;c=d", "/v1/kv?key=a#b;c=d"}) {
+            assertThat(ask("PUT " + target + " HTTP/1.1\r\n" + HOST + "Content-Length: 1\r\n\r\nx"))
+                    .contains("\"key\":\"a#b;c=d\"");
+        }
+    }
+
+    @Test
+    void http10ClientGetsAStreamWithoutChunksAndIsToldThatItEndsTheConnection() throws IOException {
+        assertThat(ask("GET /v1/watch?prefix=old HTTP/1.0\r\nConnection: keep-alive\r\n\r\n"))
+                .startsWith("HTTP/1.0 200 ")
+                .containsIgnoringCase("connection: close")
+                .doesNotContainIgnoringCase("chunked");
+    }
+
     /** Half of all senders write a blank so, the others a plus. */
     @Test
     void unescapedPlusSignInAQueryStringIsRejected() {

@@ -70,6 +70,10 @@ public final class RawConnection implements AutoCloseable {
         return read.toString(StandardCharsets.ISO_8859_1);
     }
 
+    String readUntilClosed() throws IOException {
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+    }
+
     /** Returns whether the server closes the connection before the socket timeout, without sending more data. */
     boolean isClosedByServer() throws IOException {
         try {

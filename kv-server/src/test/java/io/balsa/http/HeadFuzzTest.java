@@ -68,7 +68,7 @@ final class HeadFuzzTest implements FuzzTest {
 
     private static String head(HttpRequest request) {
         try {
-            RequestHead head = RequestHead.of(request);
+            RequestHead head = new RequestHead(request);
             assertThat(head.contentLength()).isGreaterThanOrEqualTo(-1);
             assertThat(head.isChunked() && head.contentLength() >= 0).isFalse();
             assertThat(head.idempotencySince()).isGreaterThanOrEqualTo(-1);

@@ -50,7 +50,7 @@ final class QueryFuzzTest implements FuzzTest {
         assertThat(RequestTarget.pathOf(target)).isEqualTo(target);
         Resource found = routes.find(target);
         try {
-            Parameters parameters = Parameters.of(target, target.indexOf('?'), routes);
+            Parameters parameters = Parameters.of(target.substring(target.indexOf('?') + 1));
             if (found != null) {
                 var unused = parameters.firstUnsupported(List.of(LIMIT), found.parameter());
             }

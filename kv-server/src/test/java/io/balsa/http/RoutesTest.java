@@ -75,11 +75,11 @@ class RoutesTest {
         serve("/kv");
         Resource bare = Objects.requireNonNull(routes.find("/kv?key=a"));
         assertThat(bare.template).isEqualTo("/kv");
-        assertThat(bare.select(Parameters.of("/kv?key=a", 3, routes)).template).isEqualTo("/kv/{key}");
-        assertThat(bare.select(Parameters.of("/kv", -1, routes))).isSameAs(bare);
+        assertThat(bare.select(Parameters.of("key=a")).template).isEqualTo("/kv/{key}");
+        assertThat(bare.select(Parameters.of(null))).isSameAs(bare);
         assertThat(bare.likelyRoute(HttpMethod.PUT)).isNotNull();
         Resource key = Objects.requireNonNull(routes.find("/kv/a?key=b"));
-        assertThatThrownBy(() -> key.select(Parameters.of("/kv/a?key=b", 5, routes)))
+        assertThatThrownBy(() -> key.select(Parameters.of("key=b")))
                 .hasMessageContaining("in both the path and the query");
     }
 

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.balsa.logging.QuietLog;
+import io.balsa.platform.VertxInternals;
 import io.netty.channel.DefaultChannelPipeline;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -53,7 +54,10 @@ final class DiallerTest {
             Promise<Object> replaced = Promise.promise();
             sockets.forEach(socket -> socket.handler(data -> {
                 for (NetSocket old : sockets) {
-                    var unused = Wire.channel(old).pipeline().firstContext().close();
+                    var unused = VertxInternals.channel(old)
+                            .pipeline()
+                            .firstContext()
+                            .close();
                 }
                 Future.all(Stream.generate(() -> dialler.dial(address, false))
                                 .limit(REDIALS)

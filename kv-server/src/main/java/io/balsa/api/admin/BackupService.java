@@ -114,6 +114,11 @@ public final class BackupService implements Service {
         }
 
         @Override
+        public boolean isDownload() {
+            return true;
+        }
+
+        @Override
         public void proceed(ResponseStream stream) {
             if (!started) {
                 started = true;

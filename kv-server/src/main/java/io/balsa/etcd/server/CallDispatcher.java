@@ -2,6 +2,7 @@ package io.balsa.etcd.server;
 
 import io.balsa.admission.ClientBudget;
 import io.balsa.admission.CrossSiteGuard;
+import io.balsa.admission.ListeningSocket;
 import io.balsa.admission.LoopPacer;
 import io.balsa.admission.SharedBodies;
 import io.balsa.etcd.rpc.Errors;
@@ -10,11 +11,11 @@ import io.balsa.etcd.rpc.RpcError;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.etcd.rpc.StatusCode;
+import io.balsa.platform.VertxInternals;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -54,20 +55,25 @@ final class CallDispatcher {
      */
     final LoopPacer encoding;
 
+    private final ListeningSocket listening;
     private final VertxHttp http;
     private final Router router;
     private final Set<ClientConnection> connections = new HashSet<>();
     private long leaderSeenMillis = nowMillis();
     private boolean stopping;
-    /** The listening socket, which Vert.x reveals only as the parent of a connection. */
-    private @Nullable Channel acceptor;
 
-    CallDispatcher(ServerEnvironment environment, CallLimit calls, Context context, Service service) {
+    CallDispatcher(
+            ServerEnvironment environment,
+            CallLimit calls,
+            ListeningSocket listening,
+            Context context,
+            Service service) {
+        this.listening = listening;
         this.environment = environment;
         this.calls = calls;
         this.context = context;
         http = new VertxHttp(context);
-        loop = http.eventLoop();
+        loop = VertxInternals.eventLoop(context);
         bodies = new SharedBodies(environment.budgets().memory());
         reading = new LoopPacer(context.owner());
         parsing = new LoopPacer(context.owner());
@@ -82,14 +88,15 @@ final class CallDispatcher {
     }
 
     void connected(NetSocket socket) {
-        Channel channel = VertxHttp.channel(socket);
-        acceptor = channel.parent();
+        Channel channel = VertxInternals.channel(socket);
+        listening.discoverFrom(channel);
         ClientBudget budget =
                 stopping || isRemoved() ? null : environment.budgets().admit(channel.remoteAddress());
         if (budget == null) {
             var unused = channel.close();
             return;
         }
+        listening.admitted(channel);
         ClientConnection connection = new ClientConnection(this, channel, budget);
         connections.add(connection);
         var unused = channel.closeFuture().addListener(closed -> {
@@ -175,13 +182,8 @@ final class CallDispatcher {
      */
     Future<Void> stop() {
         stopping = true;
-        Promise<Void> closed = Promise.promise();
-        if (acceptor == null || !acceptor.isOpen()) {
-            closed.complete();
-        } else {
-            var unused = acceptor.close().addListener(done -> closed.complete());
-        }
+        Future<Void> closed = listening.close();
         List.copyOf(connections).forEach(ClientConnection::stop);
-        return closed.future();
+        return closed;
     }
 }

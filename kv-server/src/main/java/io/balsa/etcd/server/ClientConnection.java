@@ -9,6 +9,7 @@ import io.balsa.admission.auth.Tokens;
 import io.balsa.etcd.rpc.RpcException;
 import io.balsa.etcd.rpc.StatusCode;
 import io.balsa.kv.Credential;
+import io.balsa.platform.VertxInternals;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -76,7 +77,7 @@ final class ClientConnection {
         if (version == HttpVersion.HTTP_2) {
             IgnoredAuthority.install(channel);
         } else {
-            VertxHttp.addBeforeHttp1Handler(channel, new Http1Guard());
+            VertxInternals.addBeforeVertx(channel, new Http1Guard());
         }
     }
 

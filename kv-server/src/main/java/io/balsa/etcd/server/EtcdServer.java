@@ -1,5 +1,6 @@
 package io.balsa.etcd.server;
 
+import io.balsa.admission.ListeningSocket;
 import io.balsa.etcd.rpc.Service;
 import io.balsa.logging.SocketFailure;
 import io.vertx.core.Context;
@@ -27,6 +28,7 @@ public final class EtcdServer {
     private final ServerEnvironment environment;
     private final Service service;
     private final CallLimit calls;
+    private final ListeningSocket socket = new ListeningSocket(0);
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     /**
@@ -104,7 +106,7 @@ public final class EtcdServer {
 
         @Override
         public Future<?> start() {
-            CallDispatcher dispatcher = new CallDispatcher(environment, calls, context, service);
+            CallDispatcher dispatcher = new CallDispatcher(environment, calls, socket, context, service);
             NetServerOptions options = new NetServerOptions()
                     .setTcpNoDelay(true)
                     .setTcpKeepAlive(true)

@@ -6,6 +6,7 @@ import io.balsa.admission.ResponseMemory;
 import io.balsa.etcd.rpc.Method;
 import io.balsa.etcd.rpc.Methods;
 import io.balsa.etcd.rpc.RpcError;
+import io.balsa.platform.VertxInternals;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -175,9 +176,9 @@ final class ResponseWriter {
     }
 
     private void writeSmall(Message message, int estimate, boolean last) {
-        ByteBuf bytes = VertxHttp.heapBuffer(estimate);
+        ByteBuf bytes = VertxInternals.heapBuffer(estimate);
         wire.encode(message, bytes);
-        Buffer buffer = VertxHttp.buffer(bytes);
+        Buffer buffer = VertxInternals.buffer(bytes);
         int size = buffer.length();
         add(size, size + OVERHEAD_BYTES);
         writes++;
@@ -235,7 +236,7 @@ final class ResponseWriter {
         };
         // If the stream is reset, the write fails immediately, but the socket's queue may still hold part of the slice.
         // So after a failure, release the slice only when the connection's pending writes have finished.
-        response.write(VertxHttp.buffer(slice))
+        response.write(VertxInternals.buffer(slice))
                 .onSuccess(nothing -> release.run())
                 .onFailure(failure -> connection.afterPendingWrites(release));
     }

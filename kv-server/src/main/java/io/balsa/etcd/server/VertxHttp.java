@@ -1,12 +1,9 @@
 package io.balsa.etcd.server;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.ThreadingModel;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.Http1ServerConfig;
 import io.vertx.core.http.Http2ServerConfig;
 import io.vertx.core.http.Http2Settings;
@@ -19,22 +16,17 @@ import io.vertx.core.http.impl.headers.HttpHeaders;
 import io.vertx.core.http.impl.tcp.HttpServerConnectionHandler;
 import io.vertx.core.http.impl.tcp.HttpServerConnectionInitializer;
 import io.vertx.core.http.impl.tcp.TcpHttpServer;
-import io.vertx.core.impl.buffer.VertxByteBufAllocator;
 import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.buffer.BufferInternal;
-import io.vertx.core.internal.net.NetSocketInternal;
-import io.vertx.core.net.NetSocket;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
  * Runs Vert.x's HTTP server on sockets that this package has accepted. Vert.x's public API reveals a connection only after its
  * first request or HTTP/2 preface, which is too late for connection limits and for {@code TlsPort}.
  *
- * <p>This class holds every use of Vert.x's internal classes in this package. When upgrading Vert.x, compare {@link #serve} with
+ * <p>This uses Vert.x's internal classes. When upgrading Vert.x, compare {@link #serve} with
  * {@code TcpHttpServer.listen}.
  */
 final class VertxHttp {
@@ -72,14 +64,6 @@ final class VertxHttp {
         server = new TcpHttpServer(this.context.owner(), config, null, null, null, false);
     }
 
-    ScheduledExecutorService eventLoop() {
-        return context.nettyEventLoop();
-    }
-
-    static Channel channel(NetSocket socket) {
-        return ((NetSocketInternal) socket).channelHandlerContext().channel();
-    }
-
     /** Returns about how much heap a request's target and headers occupy. */
     static int headerBytes(HttpServerRequest request) {
         int bytes = 2 * request.uri().length();
@@ -95,21 +79,6 @@ final class VertxHttp {
                     + header.getValue().length();
         }
         return bytes;
-    }
-
-    /** Adds a handler that sees decoded HTTP/1.1 messages before Vert.x does. */
-    static void addBeforeHttp1Handler(Channel channel, ChannelHandler handler) {
-        channel.pipeline().addBefore("handler", null, handler);
-    }
-
-    /** Returns a growable buffer that needs no release. */
-    static ByteBuf heapBuffer(int capacity) {
-        return VertxByteBufAllocator.DEFAULT.heapBuffer(capacity);
-    }
-
-    /** Wraps {@code bytes}. Neither Vert.x nor Netty will release them. */
-    static Buffer buffer(ByteBuf bytes) {
-        return BufferInternal.buffer(bytes);
     }
 
     /**
