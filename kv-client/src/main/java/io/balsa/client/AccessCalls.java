@@ -28,29 +28,29 @@ final class AccessCalls {
 
     private AccessCalls() {}
 
-    static Calls.Call<Optional<NewToken>> enable(CallOptions options) {
+    static Call<Optional<NewToken>> enable(CallOptions options) {
         byte[] body = JsonBytes.ascii("{\"enabled\":true}");
         return change("enable access control", null, "PUT", ACCESS, body, options, AccessResponses::enabled);
     }
 
-    static Calls.Call<AccessStatus> disable(CallOptions options) {
+    static Call<AccessStatus> disable(CallOptions options) {
         byte[] body = JsonBytes.ascii("{\"enabled\":false}");
         return change("disable access control", null, "PUT", ACCESS, body, options, AccessResponses::status);
     }
 
-    static Calls.Call<AccessStatus> status(CallOptions options) {
-        return new Calls.Call<>(Operation.read("access", RequestTarget.path(ACCESS), AccessResponses::status), options);
+    static Call<AccessStatus> status(CallOptions options) {
+        return new Call<>(Operation.read("access", RequestTarget.path(ACCESS), AccessResponses::status), options);
     }
 
-    static Calls.Call<List<Role>> roles(CallOptions options) {
+    static Call<List<Role>> roles(CallOptions options) {
         return list("roles", "/v1/roles", AccessResponses::role, options);
     }
 
-    static Calls.Call<List<User>> users(CallOptions options) {
+    static Call<List<User>> users(CallOptions options) {
         return list("users", "/v1/users", AccessResponses::user, options);
     }
 
-    static Calls.Call<Role> putRole(Role role, CallOptions options) {
+    static Call<Role> putRole(Role role, CallOptions options) {
         String name = Objects.requireNonNull(role, "role is null").name();
         String path = path("role", "/v1/roles/", name);
         JsonBytes json = new JsonBytes(256).raw("{\"grants\":[");
@@ -70,7 +70,7 @@ final class AccessCalls {
         return change("put role", name, "PUT", path, body, options, decoder);
     }
 
-    static Calls.Call<User> putUser(String name, List<String> roles, CallOptions options) {
+    static Call<User> putUser(String name, List<String> roles, CallOptions options) {
         String path = path("user", "/v1/users/", name);
         Objects.requireNonNull(roles, "roles is null").forEach(role -> check("role", role));
         byte[] body = JsonBytes.ascii("{\"roles\":" + jsonArray(roles) + "}");
@@ -78,7 +78,7 @@ final class AccessCalls {
         return change("put user", name, "PUT", path, body, options, decoder);
     }
 
-    static Calls.Call<NewToken> newToken(String user, String label, @Nullable Duration ttl, CallOptions options) {
+    static Call<NewToken> newToken(String user, String label, @Nullable Duration ttl, CallOptions options) {
         String path = path("user", "/v1/users/", user) + "/tokens";
         JsonBytes json = new JsonBytes(128).raw("{\"label\":");
         json.text(Utf8.encode(Objects.requireNonNull(label, "label is null"), "label"), Integer.MAX_VALUE);
@@ -87,24 +87,23 @@ final class AccessCalls {
                 "new token", user, "POST", path, json.toBytes(), options, reply -> AccessResponses.token(reply, user));
     }
 
-    static Calls.Call<List<TokenInfo>> tokens(String user, CallOptions options) {
+    static Call<List<TokenInfo>> tokens(String user, CallOptions options) {
         return list("tokens", path("user", "/v1/users/", user) + "/tokens", AccessResponses::tokenInfo, options);
     }
 
     /** Builds a delete call. {@code what} is "role", "user" or "token", for error messages. */
-    static Calls.Call<Boolean> delete(String what, String parent, String name, CallOptions options) {
+    static Call<Boolean> delete(String what, String parent, String name, CallOptions options) {
         String path = path(what, parent, name);
         Operation.Decoder<Boolean> decoder = reply -> Responses.deleted(reply) > 0;
         return change("delete " + what, name, "DELETE", path, UnbatchedCalls.NO_BODY, options, decoder);
     }
 
-    private static <T> Calls.Call<List<T>> list(
-            String verb, String path, JsonFields.Decoder<T> item, CallOptions options) {
+    private static <T> Call<List<T>> list(String verb, String path, JsonFields.Decoder<T> item, CallOptions options) {
         return UnbatchedCalls.read(
                 verb, null, RequestTarget.path(path), reply -> AccessResponses.items(reply, item), options);
     }
 
-    private static <T> Calls.Call<T> change(
+    private static <T> Call<T> change(
             String verb,
             @Nullable String name,
             String method,

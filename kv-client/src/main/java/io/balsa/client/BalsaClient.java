@@ -44,10 +44,12 @@ import org.jspecify.annotations.Nullable;
  * <p>String keys and values are encoded as UTF-8.
  */
 public final class BalsaClient implements AutoCloseable {
+    final ClientParts parts;
     final Calls calls;
 
-    BalsaClient(Calls calls) {
-        this.calls = calls;
+    BalsaClient(ClientParts parts) {
+        this.parts = parts;
+        this.calls = parts.calls();
     }
 
     /**
@@ -1018,7 +1020,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the client is closed, or the watch could not start
      */
     public Watch watch(Watched what, WatchListener listener) {
-        return calls.watches().openAndWait(what, listener, calls.options().deadline(), !calls.mustNotBlock());
+        return parts.watches().openAndWait(what, listener, calls.options().deadline(), !calls.mustNotBlock());
     }
 
     /**
@@ -1029,7 +1031,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes when {@link #watch} would return or throw
      */
     public CompletableFuture<Watch> watchAsync(Watched what, WatchListener listener) {
-        return calls.watches().openAsync(what, listener, calls.options().deadline());
+        return parts.watches().openAsync(what, listener, calls.options().deadline());
     }
 
     /**
@@ -1080,7 +1082,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     private CompletableFuture<CachedPrefix> cachedAsync(Watched prefix, CallOption... options) {
-        return CachedPrefix.open(calls.watches(), prefix, calls.options(options).deadline(), CachedPrefix.View.NONE);
+        return CachedPrefix.open(parts.watches(), prefix, calls.options(options).deadline(), CachedPrefix.View.NONE);
     }
 
     /**
@@ -1096,7 +1098,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public Lease lease(Duration ttl, CallOption... options) {
-        return calls.leases().grant(ttl, calls.options(options));
+        return parts.leases().grant(ttl, calls.options(options));
     }
 
     /**
@@ -1107,7 +1109,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the lease, which the caller must close
      */
     public CompletableFuture<Lease> leaseAsync(Duration ttl, CallOption... options) {
-        return calls.leases().grantAsync(ttl, calls.options(options));
+        return parts.leases().grantAsync(ttl, calls.options(options));
     }
 
     /**
@@ -1120,7 +1122,7 @@ public final class BalsaClient implements AutoCloseable {
      *     exists
      */
     public Lease keepAlive(long lease, CallOption... options) {
-        return calls.leases().adopt(lease, calls.options(options));
+        return parts.leases().adopt(lease, calls.options(options));
     }
 
     /**
@@ -1131,7 +1133,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with a handle that revokes the lease when it is closed
      */
     public CompletableFuture<Lease> keepAliveAsync(long lease, CallOption... options) {
-        return calls.leases().adoptAsync(lease, calls.options(options));
+        return parts.leases().adoptAsync(lease, calls.options(options));
     }
 
     /**
@@ -1193,7 +1195,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public long endLease(long lease, CallOption... options) {
         long deleted = calls.await(LeaseCalls.revoke(lease, calls.options(options)));
-        calls.leases().revoked(lease);
+        parts.leases().revoked(lease);
         return deleted;
     }
 
@@ -1216,7 +1218,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public DistributedLock lock(String name) {
         return new DistributedLock(
-                calls, Key.of(Objects.requireNonNull(name, "name is null")).toString());
+                parts, Key.of(Objects.requireNonNull(name, "name is null")).toString());
     }
 
     /**
@@ -1274,7 +1276,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return the lock
      */
     public DistributedReadWriteLock readWriteLock(String name) {
-        return new DistributedReadWriteLock(calls, name);
+        return new DistributedReadWriteLock(parts, name);
     }
 
     /**
@@ -1286,7 +1288,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws IllegalArgumentException if the number of permits is less than 1
      */
     public Semaphore semaphore(String name, int permits) {
-        return new Semaphore(calls, name, permits);
+        return new Semaphore(parts, name, permits);
     }
 
     /**
@@ -1298,7 +1300,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws IllegalArgumentException if the number of parties is not between 1 and 100
      */
     public Barrier barrier(String name, int parties) {
-        return new Barrier(calls, name, parties);
+        return new Barrier(parts, name, parties);
     }
 
     /**
@@ -1326,7 +1328,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public Registration register(String key, String value, Duration ttl) {
         return new Registration(
-                calls, Key.of(key), Utf8.encode(Objects.requireNonNull(value, "value is null"), "value"), ttl);
+                parts, Key.of(key), Utf8.encode(Objects.requireNonNull(value, "value is null"), "value"), ttl);
     }
 
     /**
@@ -1588,7 +1590,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public long backup(OutputStream out) throws IOException, InterruptedException {
         Operation<?> operation = Operation.read("backup", RequestTarget.path("/v1/snapshot"), reply -> "");
-        Calls.Call<?> call = new Calls.Call<>(operation, calls.options());
+        Call<?> call = new Call<>(operation, calls.options());
         return calls.download(call, Objects.requireNonNull(out, "out is null"));
     }
 
@@ -1624,15 +1626,14 @@ public final class BalsaClient implements AutoCloseable {
      */
     @Override
     public void close() {
-        calls.close();
+        parts.close();
     }
 
-    private Calls.Call<PutResult> putCall(
-            String verb, Key key, byte[] body, Precondition condition, CallOption... given) {
+    private Call<PutResult> putCall(String verb, Key key, byte[] body, Precondition condition, CallOption... given) {
         return KeyCalls.put(verb, key, body, condition, calls.options(given));
     }
 
-    private Calls.Call<Boolean> deleteCall(String verb, Key key, Precondition condition, CallOption... given) {
+    private Call<Boolean> deleteCall(String verb, Key key, Precondition condition, CallOption... given) {
         return KeyCalls.delete(verb, key, condition, calls.options(given));
     }
 

@@ -17,15 +17,15 @@ import java.util.Objects;
 public final class Barrier {
     private static final int PARTIES_MAX = 100;
 
-    private final Calls calls;
+    private final ClientParts parts;
     private final String name;
     private final int parties;
 
-    Barrier(Calls calls, String name, int parties) {
+    Barrier(ClientParts parts, String name, int parties) {
         if (parties < 1 || parties > PARTIES_MAX) {
             throw new IllegalArgumentException("a barrier must have 1 to " + PARTIES_MAX + " parties; got " + parties);
         }
-        this.calls = calls;
+        this.parts = parts;
         this.name = Objects.requireNonNull(name, "name is null");
         this.parties = parties;
     }
@@ -45,8 +45,8 @@ public final class Barrier {
     public void await(Duration wait) {
         String prefix = "barriers/" + name + "/";
         Participants all = new Participants(toString(), prefix + "party/", parties, "parties");
-        try (Waiter waiter = new Waiter(calls, toString(), wait)) {
-            while (!new BarrierParty(calls, waiter, prefix, all).pass()) {
+        try (Waiter waiter = new Waiter(parts, toString(), wait)) {
+            while (!new BarrierParty(parts, waiter, prefix, all).pass()) {
                 waiter.checkMayRejoin();
             }
         }

@@ -22,9 +22,10 @@ final class BarrierParty {
 
     /** A way to send a request and wait for its result. */
     private interface Requests {
-        <T> T call(Calls.Call<T> call);
+        <T> T call(Call<T> call);
     }
 
+    private final ClientParts parts;
     private final Calls calls;
     private final Waiter waiter;
     private final String prefix;
@@ -36,8 +37,9 @@ final class BarrierParty {
      */
     private @Nullable RenewingLease openingLease;
 
-    BarrierParty(Calls calls, Waiter waiter, String prefix, Participants parties) {
-        this.calls = calls;
+    BarrierParty(ClientParts parts, Waiter waiter, String prefix, Participants parties) {
+        this.parts = parts;
+        this.calls = parts.calls();
         this.waiter = waiter;
         this.prefix = prefix;
         this.parties = parties;
@@ -128,7 +130,7 @@ final class BarrierParty {
             }
         }
         if (openingLease != null) {
-            calls.leases().releases().releaseIfUnused(openingLease.id(), openingLease.grantor(), OPEN_TTL);
+            parts.leases().releases().releaseIfUnused(openingLease.id(), openingLease.grantor(), OPEN_TTL);
             openingLease = null;
         }
         return isOpen(requests);
@@ -140,13 +142,11 @@ final class BarrierParty {
     private boolean withdrawAfter(BalsaException failure, RenewingLease lease) {
         boolean timedOut = failure.code().equals("barrier_closed");
         TimeLimit limit = new TimeLimit(
-                timedOut
-                        ? calls.options().deadline()
-                        : calls.leases().lifecycle().cleanupTime());
+                timedOut ? calls.options().deadline() : calls.lifecycle().cleanupTime());
         try {
             return withdraw(lease, new Requests() {
                 @Override
-                public <T> T call(Calls.Call<T> call) {
+                public <T> T call(Call<T> call) {
                     CompletableFuture<T> response = calls.startInternal(call);
                     if (!limit.awaitUninterruptibly(response) && response.cancel(false)) {
                         throw new NotAppliedException("deadline", "no response within " + limit);

@@ -11,41 +11,32 @@ import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.LongPoll;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TokenTransport;
-import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.routing.ClusterSurvey;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.MemberDiscovery;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.routing.StatusCheck;
-import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
-import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.client.internal.support.TimerThread;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts and tracks a client's calls, and owns the resources that they share. Thread-safe. */
-final class Calls implements AutoCloseable {
+final class Calls {
     /**
      * How long after its deadline a blocking call stops waiting for the timer thread to report the timeout. An
      * observer could be blocking that thread.
@@ -70,9 +61,8 @@ final class Calls implements AutoCloseable {
     private final RetryPacer pacer;
     private final Invocation.Shared shared;
     private final LeaderMonitor leaderMonitor;
-    private final Watches watches;
-    private final Leases leases;
-    private final Supervisor supervisor;
+    private final MemberDiscovery discovery;
+    private final Lifecycle lifecycle;
     private final Runnable releaseSlot;
     private volatile boolean closed;
 
@@ -82,71 +72,6 @@ final class Calls implements AutoCloseable {
         THREAD,
         /** The application's future, which completes on the callback executor. */
         FUTURE
-    }
-
-    /** Ties a call to a cluster. Once that is replaced, the call fails with {@code code} and {@code reason}. */
-    record Pin(Cluster cluster, String code, String reason) {}
-
-    /**
-     * An operation with its options.
-     *
-     * @param leases the leases that must be alive for the call to start
-     * @param pin the only cluster that may serve the call, or null for any
-     * @param onServed receives the cluster that has served the call, before the result is delivered
-     * @param usesSession whether the call gets a write ID if the cluster offers write sessions
-     * @param job the background work that times the call's retries, or null to retry as fast as an application's call
-     */
-    record Call<T>(
-            Operation<T> operation,
-            CallOptions options,
-            List<Lease> leases,
-            @Nullable Pin pin,
-            Consumer<Cluster> onServed,
-            boolean usesSession,
-            RetryPacer.@Nullable Job job) {
-        Call(Operation<T> operation, CallOptions options) {
-            this(operation, options, List.of(), null, cluster -> {}, false, null);
-        }
-
-        Call<T> requiring(List<Lease> needed) {
-            return new Call<>(operation, options, needed, pin, onServed, usesSession, job);
-        }
-
-        /** Returns a copy that fails with {@code lease_not_found} once {@code cluster} is replaced. */
-        Call<T> onlyIn(Cluster cluster) {
-            return pinned(new Pin(cluster, "lease_not_found", RenewingLease.CLUSTER_REPLACED));
-        }
-
-        Call<T> usingSession(boolean uses) {
-            return new Call<>(operation, options, leases, pin, onServed, uses, job);
-        }
-
-        Call<T> pinned(Pin to) {
-            return new Call<>(operation, options, leases, to, onServed, usesSession, job);
-        }
-
-        Call<T> reportingCluster(Consumer<Cluster> listener) {
-            return new Call<>(operation, options, leases, pin, listener, usesSession, job);
-        }
-
-        Call<T> with(Operation<T> changed) {
-            return new Call<>(changed, options, leases, pin, onServed, usesSession, job);
-        }
-
-        /** Returns a copy whose deadline is at most {@code limit}, which must be positive. */
-        Call<T> within(Duration limit) {
-            CallOptions limited = options.with(CallOption.deadline(TimeLimit.min(options.deadline(), limit)));
-            return new Call<>(operation, limited, leases, pin, onServed, usesSession, job);
-        }
-
-        Call<T> pacedBy(RetryPacer.Job work) {
-            return new Call<>(operation, options, leases, pin, onServed, usesSession, work);
-        }
-
-        /** Paces the call only if it starts during a backoff. Otherwise it fails over as fast as an application's call. */
-        Call<T> pacedInBackoff(RetryPacer.Job work) {
-            return work.isBackingOff() ? pacedBy(work) : this;
-        }
     }
 
     Calls(
@@ -175,7 +100,7 @@ final class Calls implements AutoCloseable {
                 : Sender.unbatched(transport::open);
         this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
         this.pacer = new RetryPacer(clock);
-        MemberDiscovery discovery =
+        this.discovery =
                 new MemberDiscovery(endpoints, transport, rawTransport, pacer, clock, () -> lockWaits.get() > 0);
         endpoints.onUnverifiedLeader(discovery::verifySoon);
         rawTransport.onResponse((endpoint, term, isSlow) -> {
@@ -194,16 +119,11 @@ final class Calls implements AutoCloseable {
         StatusCheck statusCheck = new StatusCheck(endpoints, transport, clock, sender::together);
         this.shared = new Invocation.Shared(leaderSearch, statusCheck, pacer, credentials, clock);
         this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
-        ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
-        this.supervisor = new Supervisor(clock, threads);
-        this.watches = new Watches(endpoints, transport, credentials, pacer, clock, threads, supervisor);
-        this.leases = new Leases(this, clock, threads, observers, supervisor);
-        endpoints.onLeftBehind(watches::leave);
-        endpoints.onOtherCluster(new ClusterSurvey(endpoints, transport, clock, this::clusterReplaced)::met);
-        supervise(discovery);
+        this.lifecycle = new Lifecycle(defaults.deadline());
     }
 
-    private void supervise(MemberDiscovery discovery) {
+    /** Lets the supervisor end overdue calls, and restart the timers that an internal error has dropped. */
+    void superviseBy(Supervisor supervisor) {
         supervisor.add(new OverdueCalls(supervisor, inFlight));
         supervisor.add(new Supervisor.Task() {
             @Override
@@ -217,17 +137,37 @@ final class Calls implements AutoCloseable {
         });
     }
 
-    private void clusterReplaced() {
-        leases.clusterReplaced();
-        watches.clusterReplaced();
-    }
-
     CallOptions options(CallOption... options) {
         return options != null && options.length == 0 ? defaults : defaults.with(options);
     }
 
     Cluster cluster() {
         return endpoints.cluster();
+    }
+
+    Endpoints endpoints() {
+        return endpoints;
+    }
+
+    /** Returns the transport, which adds the client's credentials to each request. */
+    HttpTransport transport() {
+        return transport;
+    }
+
+    TokenSource credentials() {
+        return credentials;
+    }
+
+    Scheduler clock() {
+        return clock;
+    }
+
+    Observers observers() {
+        return observers;
+    }
+
+    Lifecycle lifecycle() {
+        return lifecycle;
     }
 
     RetryPacer pacer() {
@@ -242,14 +182,6 @@ final class Calls implements AutoCloseable {
         long changes = endpoints.routeChanges();
         long startNanos = clock.nanoTime();
         return () -> endpoints.routeChanges() != changes && clock.nanoTime() - startNanos > pacer.newConnectionNanos();
-    }
-
-    Watches watches() {
-        return watches;
-    }
-
-    Leases leases() {
-        return leases;
     }
 
     boolean isIoThread(Thread thread) {
@@ -281,7 +213,7 @@ final class Calls implements AutoCloseable {
     /** Streams a large response to {@code out}, blocks until it is complete, and returns its size in bytes. */
     long download(Call<?> call, OutputStream out) throws IOException, InterruptedException {
         checkMayBlock(call.operation().name());
-        return new Download(call.operation(), endpoints, transport, credentials, leases.lifecycle(), clock)
+        return new Download(call.operation(), endpoints, transport, credentials, lifecycle, clock)
                 .to(out, call.options().deadline());
     }
 
@@ -331,14 +263,14 @@ final class Calls implements AutoCloseable {
             Invocation<T> invocation, @Nullable ObservedCall observed, Call<T> call, Receiver receiver) {
         CallFuture<T> delivered = receiver == Receiver.FUTURE ? new CallFuture<>() : null;
         try {
-            checkLeases(call);
+            call.checkLeases();
             if (delivered == null) {
                 slots.await(call.operation(), call.options().deadline());
             } else {
                 slots.take(call.operation());
             }
             invocation.result().beforeCompletion(releaseSlot);
-            checkLeases(call); // A lease may have been lost during the wait.
+            call.checkLeases(); // A lease may have been lost during the wait.
             if (delivered != null) {
                 slots.count(delivered, call.operation());
             }
@@ -347,24 +279,6 @@ final class Calls implements AutoCloseable {
             return reported(observed, invocation.result());
         }
         return begin(invocation, observed, delivered);
-    }
-
-    /** Throws if the cluster or a lease that the call needs is lost. */
-    static void checkLeases(Call<?> call) {
-        Pin pin = call.pin();
-        if (pin != null && pin.cluster().isReplaced()) {
-            throw new NotAppliedException(pin.code(), call.operation().name() + ": not applied: " + pin.reason());
-        }
-        for (Lease lease : call.leases()) {
-            // A resigning leader may still write, because its lease holds the lock until its task has ended.
-            Lease backing = lease instanceof HeldLock held ? held.lease() : lease;
-            if (!backing.isAlive()) {
-                String why = call.operation().name() + ": not applied: " + lease;
-                throw lease instanceof Held
-                        ? new FenceLostException(why, List.of(), null)
-                        : new NotAppliedException("lease_lost", why, List.of(), null);
-            }
-        }
     }
 
     /** Starts a call. {@code delivered} is the future to complete on the callback executor, or null for none. */
@@ -444,7 +358,7 @@ final class Calls implements AutoCloseable {
      */
     <T> T await(String name, Supplier<CompletableFuture<T>> operation) {
         checkMayBlock(name);
-        leases.lifecycle().check(name);
+        lifecycle.check(name);
         CompletableFuture<T> result = operation.get();
         try {
             return FutureWaits.get(result);
@@ -483,15 +397,19 @@ final class Calls implements AutoCloseable {
                 : new IllegalStateException("the call failed unexpectedly", failure);
     }
 
-    @Override
-    public void close() {
-        watches.beginClose();
+    /** Fails the calls that wait for capacity. Other calls still run, so that the client can clean up. */
+    void rejectWaiting() {
         slots.close();
-        leases.close();
+    }
+
+    /** Fails all calls that start from now on. */
+    void rejectNew() {
         callbacks.close();
         closed = true;
-        supervisor.close();
-        watches.close();
+    }
+
+    /** Fails the calls in flight, and closes the connections. It must follow {@link #rejectNew}. */
+    void close() {
         sender.stop();
         renewals.stop();
         inFlight.forEach(invocation -> {

@@ -410,8 +410,9 @@ public final class ClientBuilder {
                 new Callbacks(callbackExecutor),
                 timer,
                 clock);
-        calls.leases().releaseLocksOnClose(releaseLocksOnClose);
-        return new BalsaClient(calls);
+        ClientParts parts = new ClientParts(calls);
+        parts.leases().releaseLocksOnClose(releaseLocksOnClose);
+        return new BalsaClient(parts);
     }
 
     private TokenSource credentials() {

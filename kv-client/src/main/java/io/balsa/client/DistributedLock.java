@@ -27,17 +27,19 @@ import java.util.function.Consumer;
 public final class DistributedLock {
     static final Duration TTL = Duration.ofSeconds(15);
 
+    private final ClientParts parts;
     private final Calls calls;
     private final String name;
     private final Duration ttl;
     private final String value;
 
-    DistributedLock(Calls calls, String name) {
-        this(calls, name, TTL, "");
+    DistributedLock(ClientParts parts, String name) {
+        this(parts, name, TTL, "");
     }
 
-    private DistributedLock(Calls calls, String name, Duration ttl, String value) {
-        this.calls = calls;
+    private DistributedLock(ClientParts parts, String name, Duration ttl, String value) {
+        this.parts = parts;
+        this.calls = parts.calls();
         this.name = name;
         this.ttl = ttl;
         this.value = value;
@@ -52,7 +54,7 @@ public final class DistributedLock {
      */
     public DistributedLock ttl(Duration newTtl) {
         String unused = Lifetime.text(newTtl);
-        return new DistributedLock(calls, name, newTtl, value);
+        return new DistributedLock(parts, name, newTtl, value);
     }
 
     /**
@@ -63,7 +65,7 @@ public final class DistributedLock {
      */
     public DistributedLock value(String newValue) {
         byte[] unused = Utf8.encode(Objects.requireNonNull(newValue, "value is null"), "value");
-        return new DistributedLock(calls, name, ttl, newValue);
+        return new DistributedLock(parts, name, ttl, newValue);
     }
 
     /** {@return the lock name} */
@@ -104,12 +106,12 @@ public final class DistributedLock {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("wait must not be negative; got " + wait);
         }
-        return new LockAcquisition(this, calls, wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED).start();
+        return new LockAcquisition(this, parts, wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED).start();
     }
 
     /** Acquires the lock for an election, without a timeout. */
     CompletableFuture<Held> lead(LockAcquisition.Progress progress) {
-        return new LockAcquisition(this, calls, TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, progress).start();
+        return new LockAcquisition(this, parts, TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, progress).start();
     }
 
     /**
@@ -121,7 +123,7 @@ public final class DistributedLock {
      *     servers can be reached
      */
     public Optional<Held> tryAcquire() {
-        return calls.leases().tryAcquire(this);
+        return parts.leases().tryAcquire(this);
     }
 
     /**
@@ -169,7 +171,7 @@ public final class DistributedLock {
      * @throws IllegalArgumentException if the wait is negative
      */
     public Optional<Holder> requestStepDown(long fence, Duration wait) {
-        return StepDown.request(calls, this, fence, wait);
+        return StepDown.request(parts, this, fence, wait);
     }
 
     /** Reads the holder on behalf of a blocking method. */
@@ -178,7 +180,7 @@ public final class DistributedLock {
                 () -> LockCalls.holder(name, waiter.linearizable()), call -> emptyIfFree(calls.startBlocking(call)));
     }
 
-    private <T> Optional<T> readIfHeld(Calls.Call<T> read) {
+    private <T> Optional<T> readIfHeld(Call<T> read) {
         try {
             return Optional.of(calls.await(read));
         } catch (NotAppliedException refused) {
@@ -206,7 +208,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the client is closed
      */
     public Watch onChange(Consumer<Optional<Holder>> listener) {
-        return HolderWatch.open(this, calls.watches(), listener);
+        return HolderWatch.open(this, parts.watches(), listener);
     }
 
     /**
@@ -217,7 +219,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the client is closed
      */
     public LeaderElection elect(Leadership work) {
-        return new LeaderElection(this, calls.leases(), null, work);
+        return new LeaderElection(this, parts.leases(), null, work);
     }
 
     /**
@@ -229,7 +231,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the client is closed
      */
     public LeaderElection elect(HealthCheck check, Leadership work) {
-        return new LeaderElection(this, calls.leases(), Objects.requireNonNull(check, "check is null"), work);
+        return new LeaderElection(this, parts.leases(), Objects.requireNonNull(check, "check is null"), work);
     }
 
     /** {@return a human-readable description, whose format may change} */

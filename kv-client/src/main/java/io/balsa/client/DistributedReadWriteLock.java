@@ -23,7 +23,7 @@ public final class DistributedReadWriteLock {
     private static final String READER = "reader";
     private static final String WRITER = "writer";
 
-    private final Calls calls;
+    private final ClientParts parts;
     private final String name;
     private final DistributedLock queueLock;
     /** Counts as complete with one reader, because that is enough to exclude a writer. */
@@ -31,19 +31,19 @@ public final class DistributedReadWriteLock {
 
     private final PermitQueue queue;
 
-    DistributedReadWriteLock(Calls calls, String name) {
+    DistributedReadWriteLock(ClientParts parts, String name) {
         this(
-                calls,
+                parts,
                 Objects.requireNonNull(name, "name is null"),
-                new DistributedLock(calls, Key.of("rwlocks/" + name).toString()));
+                new DistributedLock(parts, Key.of("rwlocks/" + name).toString()));
     }
 
-    private DistributedReadWriteLock(Calls calls, String name, DistributedLock queueLock) {
-        this.calls = calls;
+    private DistributedReadWriteLock(ClientParts parts, String name, DistributedLock queueLock) {
+        this.parts = parts;
         this.name = name;
         this.queueLock = queueLock;
         this.readers = new Participants(toString(), queueLock.name() + "/", 1, "readers");
-        this.queue = new PermitQueue(calls, queueLock, readers);
+        this.queue = new PermitQueue(parts, queueLock, readers);
     }
 
     /**
@@ -54,7 +54,7 @@ public final class DistributedReadWriteLock {
      * @throws IllegalArgumentException if the TTL is out of range
      */
     public DistributedReadWriteLock ttl(Duration newTtl) {
-        return new DistributedReadWriteLock(calls, name, queueLock.ttl(newTtl));
+        return new DistributedReadWriteLock(parts, name, queueLock.ttl(newTtl));
     }
 
     /**

@@ -12,14 +12,14 @@ import java.util.List;
 final class ElectionCalls {
     private ElectionCalls() {}
 
-    static Calls.Call<Elections> last(int limit, CallOptions options) {
+    static Call<Elections> last(int limit, CallOptions options) {
         RequestTarget target = RequestTarget.path("/v1/cluster/elections").with("limit", limit);
-        return new Calls.Call<>(Operation.read("elections", target, ElectionCalls::list), options);
+        return new Call<>(Operation.read("elections", target, ElectionCalls::list), options);
     }
 
-    static Calls.Call<Elections> of(long term, CallOptions options) {
+    static Call<Elections> of(long term, CallOptions options) {
         RequestTarget target = RequestTarget.path("/v1/cluster/elections/" + term);
-        return new Calls.Call<>(Operation.read("election", target, ElectionCalls::one), options);
+        return new Call<>(Operation.read("election", target, ElectionCalls::one), options);
     }
 
     static Elections list(HttpTransport.Reply reply) throws IOException {

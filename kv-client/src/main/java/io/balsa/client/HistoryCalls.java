@@ -22,18 +22,17 @@ final class HistoryCalls {
         return revision;
     }
 
-    static Calls.Call<HistoryStatus> status(CallOptions options) {
+    static Call<HistoryStatus> status(CallOptions options) {
         return UnbatchedCalls.read(
                 "history status", null, RequestTarget.path(HISTORY), HistoryResponses::status, options);
     }
 
-    static Calls.Call<VersionPage> versions(Key key, int pageSize, @Nullable String cursor, CallOptions options) {
+    static Call<VersionPage> versions(Key key, int pageSize, @Nullable String cursor, CallOptions options) {
         RequestTarget target = versionsTarget(key, pageSize, cursor);
         return UnbatchedCalls.read("versions", key, target, HistoryResponses::versions, options);
     }
 
-    static Calls.Call<TimedVersionPage> timedVersions(
-            Key key, int pageSize, @Nullable String cursor, CallOptions options) {
+    static Call<TimedVersionPage> timedVersions(Key key, int pageSize, @Nullable String cursor, CallOptions options) {
         RequestTarget target = versionsTarget(key, pageSize, cursor);
         return UnbatchedCalls.read("versions", key, target, HistoryResponses::timedVersions, options);
     }
@@ -48,17 +47,17 @@ final class HistoryCalls {
                 .with("cursor", cursor);
     }
 
-    static Calls.Call<Long> revisionAt(Instant time, CallOptions options) {
+    static Call<Long> revisionAt(Instant time, CallOptions options) {
         RequestTarget target = RequestTarget.path(LOOKUP).with("time", Objects.requireNonNull(time, "time is null"));
         return UnbatchedCalls.read("revision at " + time, null, target, HistoryResponses::revision, options);
     }
 
-    static Calls.Call<Optional<Instant>> timeOf(long revision, CallOptions options) {
+    static Call<Optional<Instant>> timeOf(long revision, CallOptions options) {
         RequestTarget target = RequestTarget.path(LOOKUP).with("revision", checked(revision));
         return UnbatchedCalls.read("time of a revision", null, target, HistoryResponses::time, options);
     }
 
-    static Calls.Call<HistoryStatus> enable(HistoryLimits limits, CallOptions options) {
+    static Call<HistoryStatus> enable(HistoryLimits limits, CallOptions options) {
         Objects.requireNonNull(limits, "limits is null");
         String body = "{\"enabled\":true"
                 + (limits.maxBytes == null ? "" : ",\"maxBytes\":" + limits.maxBytes)
@@ -67,15 +66,15 @@ final class HistoryCalls {
         return write("enable history", "PUT", HISTORY, body, options);
     }
 
-    static Calls.Call<HistoryStatus> disable(CallOptions options) {
+    static Call<HistoryStatus> disable(CallOptions options) {
         return write("disable history", "PUT", HISTORY, "{\"enabled\":false}", options);
     }
 
-    static Calls.Call<HistoryStatus> advance(long revision, CallOptions options) {
+    static Call<HistoryStatus> advance(long revision, CallOptions options) {
         return write("advance the revision", "POST", HISTORY + "/advance", revisionBody(revision), options);
     }
 
-    static Calls.Call<HistoryStatus> compact(long revision, CallOptions options) {
+    static Call<HistoryStatus> compact(long revision, CallOptions options) {
         return write("compact history", "POST", HISTORY + "/compact", revisionBody(revision), options);
     }
 
@@ -83,8 +82,7 @@ final class HistoryCalls {
         return "{\"revision\":" + checked(revision) + "}";
     }
 
-    private static Calls.Call<HistoryStatus> write(
-            String verb, String method, String path, String body, CallOptions given) {
+    private static Call<HistoryStatus> write(String verb, String method, String path, String body, CallOptions given) {
         CallOptions options = given.withoutIdempotencyKey();
         return UnbatchedCalls.write(
                 verb, null, method, RequestTarget.path(path), JsonBytes.ascii(body), HistoryResponses::status, options);

@@ -94,7 +94,7 @@ final class Invocation<T> {
         }
     }
 
-    private final Calls.Call<T> call;
+    private final Call<T> call;
     private final Operation<T> operation;
     private final Endpoints endpoints;
     private final Sender sender;
@@ -139,7 +139,7 @@ final class Invocation<T> {
     /** The first attempts that timed out. They stay open, because a slow link or disk delays each retry just as long. */
     private List<OpenAttempt> overdue = List.of();
 
-    Invocation(Calls.Call<T> call, Endpoints endpoints, Sender sender, Shared shared) {
+    Invocation(Call<T> call, Endpoints endpoints, Sender sender, Shared shared) {
         long deadlineNanos = call.options().deadline().toNanos();
         this.call = call;
         this.operation = call.operation();
@@ -404,7 +404,7 @@ final class Invocation<T> {
             return false;
         }
         try {
-            Calls.checkLeases(call);
+            call.checkLeases();
         } catch (BalsaException lost) {
             result.completeExceptionally(lost);
             return false;

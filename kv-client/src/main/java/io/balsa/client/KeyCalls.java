@@ -24,23 +24,23 @@ final class KeyCalls {
 
     private KeyCalls() {}
 
-    static Calls.Call<Optional<KeyValue>> get(Key key, CallOptions options) {
+    static Call<Optional<KeyValue>> get(Key key, CallOptions options) {
         return get("get", Objects.requireNonNull(key, "key is null"), Precondition.NONE, Responses::get, options);
     }
 
     /** Builds a read at a past revision. It is never batched, because batches do not support that. */
-    static Calls.Call<Optional<KeyValue>> getAt(Key key, long revision, CallOptions options) {
+    static Call<Optional<KeyValue>> getAt(Key key, long revision, CallOptions options) {
         RequestTarget target = RequestTarget.key(Objects.requireNonNull(key, "key is null"))
                 .with("revision", revision)
                 .with(options.consistency())
                 .withTimeout(options.deadline());
-        return new Calls.Call<>(
+        return new Call<>(
                 new Operation<>("get", key, true, true, () -> Operation.getRequest(target), null, Responses::get),
                 options);
     }
 
     /** Builds a conditional read, whose result is {@code known} itself if the key is unchanged. */
-    static Calls.Call<Optional<KeyValue>> refresh(KeyValue known, CallOptions options) {
+    static Call<Optional<KeyValue>> refresh(KeyValue known, CallOptions options) {
         Objects.requireNonNull(known, "known is null");
         return get(
                 "refresh",
@@ -50,7 +50,7 @@ final class KeyCalls {
                 options);
     }
 
-    private static Calls.Call<Optional<KeyValue>> get(
+    private static Call<Optional<KeyValue>> get(
             String verb,
             Key key,
             Precondition condition,
@@ -62,10 +62,10 @@ final class KeyCalls {
             String target = options.withTimeout(RequestTarget.key(key).with(options.consistency()));
             return new HttpTransport.Request("GET", target, condition.headers(null), HttpTransport.Request.NO_BODY);
         };
-        return new Calls.Call<>(new Operation<>(verb, key, true, true, request, entry, decoder), options);
+        return new Call<>(new Operation<>(verb, key, true, true, request, entry, decoder), options);
     }
 
-    static Calls.Call<PutResult> put(String verb, Key key, byte[] body, Precondition condition, CallOptions options) {
+    static Call<PutResult> put(String verb, Key key, byte[] body, Precondition condition, CallOptions options) {
         Objects.requireNonNull(key, "key is null");
         Lifetime lifetime = options.lifetime();
         return write(
@@ -78,7 +78,7 @@ final class KeyCalls {
                 options);
     }
 
-    static Calls.Call<Boolean> delete(String verb, Key key, Precondition condition, CallOptions options) {
+    static Call<Boolean> delete(String verb, Key key, Precondition condition, CallOptions options) {
         return write(
                 verb,
                 Objects.requireNonNull(key, "key is null"),
@@ -88,30 +88,30 @@ final class KeyCalls {
                 options);
     }
 
-    static Calls.Call<Long> deletePrefix(Key prefix, CallOptions options) {
+    static Call<Long> deletePrefix(Key prefix, CallOptions options) {
         Objects.requireNonNull(prefix, "prefix is null");
         Supplier<HttpTransport.Request> request = () -> request(
                 "DELETE", RequestTarget.path("/v1/kv").with("prefix", prefix), NO_BYTES, Precondition.NONE, options);
         return write("deletePrefix", prefix, request, null, Responses::deleted, options);
     }
 
-    static Calls.Call<Page> page(ListQuery query, CallOptions options) {
+    static Call<Page> page(ListQuery query, CallOptions options) {
         return page(query, null, options);
     }
 
     /** Builds the call for one page at {@code revision}, or of the current state if that is null. */
-    static Calls.Call<Page> page(ListQuery query, @Nullable Long revision, CallOptions options) {
+    static Call<Page> page(ListQuery query, @Nullable Long revision, CallOptions options) {
         return UnbatchedCalls.read("list", null, pageTarget(query, revision), Responses::page, options);
     }
 
     /** Builds the call for one page of the current state, whose result includes its revision. */
-    static Calls.Call<KeyPage> keyPage(ListQuery query, CallOptions options) {
-        Calls.Call<KeyPage> call = UnbatchedCalls.read("list", null, pageTarget(query, null), KeyPage::read, options);
+    static Call<KeyPage> keyPage(ListQuery query, CallOptions options) {
+        Call<KeyPage> call = UnbatchedCalls.read("list", null, pageTarget(query, null), KeyPage::read, options);
         return call.with(call.operation().with(KeyPage.ACCEPT));
     }
 
     /** Builds the call for one page of the keys that were written or deleted after a revision. */
-    static Calls.Call<KeyPage> changes(ListQuery query, long since, CallOptions options) {
+    static Call<KeyPage> changes(ListQuery query, long since, CallOptions options) {
         RequestTarget target = pageTarget(query, null).with("since", since);
         return UnbatchedCalls.read("list", null, target, KeyPage::readChanges, options);
     }
@@ -133,12 +133,12 @@ final class KeyCalls {
                 .flatMap(page -> page.items().stream());
     }
 
-    static Calls.Call<KeyCount> count(ListQuery query, CallOptions options) {
+    static Call<KeyCount> count(ListQuery query, CallOptions options) {
         return count(query, null, options);
     }
 
     /** Builds the call for a count at {@code revision}, or of the current state if that is null. */
-    static Calls.Call<KeyCount> count(ListQuery query, @Nullable Long revision, CallOptions options) {
+    static Call<KeyCount> count(ListQuery query, @Nullable Long revision, CallOptions options) {
         return UnbatchedCalls.read(
                 "count", null, range(query, revision).flag("count", true), Responses::count, options);
     }
@@ -146,7 +146,7 @@ final class KeyCalls {
     /** A count, and the revision that it shows. */
     record Counted(KeyCount count, long revision) {}
 
-    static Calls.Call<Counted> counted(ListQuery query, CallOptions options) {
+    static Call<Counted> counted(ListQuery query, CallOptions options) {
         Operation.Decoder<Counted> decoder = reply ->
                 new Counted(Responses.count(reply), NumberFields.of(reply).need("revision"));
         return UnbatchedCalls.read("list", null, range(query, null).flag("count", true), decoder, options);
@@ -161,7 +161,7 @@ final class KeyCalls {
                 .with("revision", revision);
     }
 
-    private static <T> Calls.Call<T> write(
+    private static <T> Call<T> write(
             String verb,
             Key key,
             Supplier<HttpTransport.Request> request,
@@ -169,7 +169,7 @@ final class KeyCalls {
             Operation.Decoder<T> decoder,
             CallOptions options) {
         BatchEntry entry = options.fence() == null ? batchEntry : null; // Batches do not support fencing.
-        return new Calls.Call<>(new Operation<>(verb, key, false, false, request, entry, decoder), options)
+        return new Call<>(new Operation<>(verb, key, false, false, request, entry, decoder), options)
                 .usingSession(options.allowsSession())
                 .requiring(options.requiredLeases());
     }

@@ -36,7 +36,7 @@ final class LeaseCalls {
      * Builds an idempotent lease grant. Its deadline is at most half of the TTL, because a lease that arrived later
      * would be close to expiry.
      */
-    static Calls.Call<Granted> grant(Duration ttl, CallOptions given) {
+    static Call<Granted> grant(Duration ttl, CallOptions given) {
         byte[] body = ("{\"ttl\":\"" + Lifetime.text(ttl) + "\"}").getBytes(StandardCharsets.US_ASCII);
         Duration inTime = ttl.dividedBy(2);
         CallOptions options = given.deadline().compareTo(inTime) > 0 ? given.with(CallOption.deadline(inTime)) : given;
@@ -45,25 +45,25 @@ final class LeaseCalls {
     }
 
     /** Builds a lease renewal. It is idempotent and therefore retried like a read, and it is sent to the leader. */
-    static Calls.Call<Granted> keepAlive(long lease, CallOptions given) {
+    static Call<Granted> keepAlive(long lease, CallOptions given) {
         CallOptions options = given.with(CallOption.consistency(Consistency.LEASE));
         String target = options.withTimeout(target(lease, "/keepalive"));
         HttpTransport.Request request =
                 new HttpTransport.Request("POST", target, Map.of(), HttpTransport.Request.NO_BODY);
         BatchEntry entry = BatchEntry.renewal(lease, options.deadline());
-        return new Calls.Call<>(
+        return new Call<>(
                 new Operation<>("keepAlive", name(lease), true, false, () -> request, entry, Granted::read), options);
     }
 
     /** Builds a lease revocation, whose result is the number of deleted keys. */
-    static Calls.Call<Long> revoke(long lease, CallOptions given) {
+    static Call<Long> revoke(long lease, CallOptions given) {
         CallOptions options = given.withIdempotencyKey();
         RequestTarget target = target(lease, "");
         return UnbatchedCalls.write(
                 "endLease", name(lease), "DELETE", target, UnbatchedCalls.NO_BODY, Responses::deleted, options);
     }
 
-    static Calls.Call<LeaseInfo> info(long lease, CallOptions options) {
+    static Call<LeaseInfo> info(long lease, CallOptions options) {
         RequestTarget target = target(lease, "");
         return UnbatchedCalls.read("leaseInfo", name(lease), target, reply -> info(JsonFields.of(reply)), options);
     }
@@ -76,7 +76,7 @@ final class LeaseCalls {
                 lease.number("keys"));
     }
 
-    static Calls.Call<LeasePage> list(@Nullable String cursor, CallOptions options) {
+    static Call<LeasePage> list(@Nullable String cursor, CallOptions options) {
         RequestTarget target =
                 RequestTarget.path(LEASES).with("limit", PAGE_ITEMS).with("cursor", cursor);
         return UnbatchedCalls.read("listLeases", null, target, LeaseCalls::page, options);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseRequest<R, T> {
     private final Leases leases;
-    private final Calls.Call<R> call;
+    private final Call<R> call;
     private final Function<R, LeaseCalls.Granted> granted;
     private final Function<RenewingLease, T> wrap;
     private final Consumer<RenewingLease> discard;
@@ -33,7 +33,7 @@ final class LeaseRequest<R, T> {
      */
     LeaseRequest(
             Leases leases,
-            Calls.Call<R> call,
+            Call<R> call,
             Function<R, LeaseCalls.Granted> granted,
             Function<RenewingLease, T> wrap,
             Consumer<RenewingLease> discard) {
@@ -47,7 +47,7 @@ final class LeaseRequest<R, T> {
     }
 
     /** Sends the request with {@code sender}, which determines the thread that completes the result. */
-    CompletableFuture<T> start(Function<Calls.Call<R>, CompletableFuture<R>> sender) {
+    CompletableFuture<T> start(Function<Call<R>, CompletableFuture<R>> sender) {
         if (leases.lifecycle().isClosed()) {
             return CompletableFuture.failedFuture(closed());
         }

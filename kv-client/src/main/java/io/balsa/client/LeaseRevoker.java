@@ -63,7 +63,7 @@ final class LeaseRevoker {
      * <p>Each repetition that arrives renews the entry. If their responses are lost, the repetitions therefore end after
      * one TTL, and the entry expires after another.
      */
-    void undo(String lock, Calls.Call<LockCalls.LockResponse> request, Cluster cluster, Duration ttl) {
+    void undo(String lock, Call<LockCalls.LockResponse> request, Cluster cluster, Duration ttl) {
         Cleanup<LockCalls.LockResponse> repetition = new Cleanup<>(
                 request.onlyIn(cluster),
                 ttl,
@@ -111,7 +111,7 @@ final class LeaseRevoker {
 
     /** A call that is repeated until a server responds. A closing client waits for it. */
     private final class Cleanup<T> {
-        private final Calls.Call<T> call;
+        private final Call<T> call;
         /** Ends the retries after responses that may or may not mean an outage, such as a proxy's. */
         private final TimeLimit limit;
 
@@ -125,7 +125,7 @@ final class LeaseRevoker {
         private volatile boolean mayHaveRenewed;
 
         Cleanup(
-                Calls.Call<T> call,
+                Call<T> call,
                 Duration ttl,
                 BiFunction<@Nullable T, @Nullable Throwable, @Nullable CompletableFuture<?>> next) {
             this.call = call;
@@ -142,7 +142,7 @@ final class LeaseRevoker {
                 return;
             }
             boolean renews = call.operation().grantsLease();
-            Calls.Call<T> attempt = renews ? call.within(left.isZero() ? ttl.dividedBy(2) : left) : call;
+            Call<T> attempt = renews ? call.within(left.isZero() ? ttl.dividedBy(2) : left) : call;
             var unused = calls.startInternal(attempt.pacedInBackoff(job)).whenComplete((result, failure) -> {
                 if (renews && failure instanceof UnknownOutcomeException) {
                     mayHaveRenewed = true;

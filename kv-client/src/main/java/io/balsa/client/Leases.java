@@ -42,7 +42,7 @@ final class Leases implements AutoCloseable {
         this.threads = threads;
         this.observers = observers;
         this.supervisor = supervisor;
-        this.lifecycle = new Lifecycle(calls.options().deadline());
+        this.lifecycle = calls.lifecycle();
         this.releases = new LeaseRevoker(calls, timer, lifecycle);
     }
 
@@ -81,7 +81,7 @@ final class Leases implements AutoCloseable {
     }
 
     /** Requests a lease on behalf of a blocking method. */
-    CompletableFuture<RenewingLease> grantRenewing(Calls.Call<LeaseCalls.Granted> grant) {
+    CompletableFuture<RenewingLease> grantRenewing(Call<LeaseCalls.Granted> grant) {
         return request(grant, this::asLease, Lease::close).start(calls::startBlocking);
     }
 
@@ -104,7 +104,7 @@ final class Leases implements AutoCloseable {
     }
 
     private <T> LeaseRequest<LeaseCalls.Granted, T> request(
-            Calls.Call<LeaseCalls.Granted> call, Function<RenewingLease, T> wrap, Consumer<RenewingLease> unwanted) {
+            Call<LeaseCalls.Granted> call, Function<RenewingLease, T> wrap, Consumer<RenewingLease> unwanted) {
         return new LeaseRequest<>(this, call, Function.identity(), wrap, unwanted);
     }
 
@@ -120,11 +120,11 @@ final class Leases implements AutoCloseable {
         String name = lock.name();
         String operation = "lock " + OneLine.of(name);
         calls.await(operation, () -> releases.pending(name));
-        Calls.Call<LockCalls.LockResponse> call = lockRequest(lock, false, newIdempotentOptions());
+        Call<LockCalls.LockResponse> call = lockRequest(lock, false, newIdempotentOptions());
         Function<RenewingLease, Held> hold =
                 lease -> new HeldLock(name, observed(LeaseLoss.Kind.LOCK, name, lease.forLock(name)));
         Cluster cluster = calls.cluster();
-        Function<Calls.Call<LockCalls.LockResponse>, CompletableFuture<LockCalls.LockResponse>> send = request -> {
+        Function<Call<LockCalls.LockResponse>, CompletableFuture<LockCalls.LockResponse>> send = request -> {
             CompletableFuture<LockCalls.LockResponse> response = calls.startBlocking(request);
             var unused = response.whenComplete((acquired, failure) -> {
                 if (failure instanceof UnknownOutcomeException) {
@@ -146,7 +146,7 @@ final class Leases implements AutoCloseable {
         }
     }
 
-    Calls.Call<LockCalls.LockResponse> lockRequest(DistributedLock lock, boolean queues, CallOptions options) {
+    Call<LockCalls.LockResponse> lockRequest(DistributedLock lock, boolean queues, CallOptions options) {
         Cluster cluster = calls.cluster();
         return LockCalls.acquire(
                 lock.name(),

@@ -79,10 +79,10 @@ final class LockAcquisition {
     private String lastError = "";
 
     /** {@code kind} tells observers whether a loss concerns a lock or a leadership. */
-    LockAcquisition(DistributedLock lock, Calls calls, Duration wait, LeaseLoss.Kind kind, Progress progress) {
+    LockAcquisition(DistributedLock lock, ClientParts parts, Duration wait, LeaseLoss.Kind kind, Progress progress) {
         this.lock = lock;
-        this.calls = calls;
-        this.leases = calls.leases();
+        this.calls = parts.calls();
+        this.leases = parts.leases();
         this.job = leases.newJob();
         this.limit = leases.limit(wait);
         this.kind = kind;
@@ -178,7 +178,7 @@ final class LockAcquisition {
         // Wait at most half of the TTL, because a lease that arrived later would be close to expiry.
         Duration inTime = lock.ttl().dividedBy(2);
         Duration deadline = options.deadline().compareTo(inTime) > 0 ? inTime : options.deadline();
-        Calls.Call<LockCalls.LockResponse> request =
+        Call<LockCalls.LockResponse> request =
                 leases.lockRequest(lock, true, options.with(CallOption.deadline(deadline)));
         Cluster target = calls.cluster();
         CompletableFuture<LockCalls.LockResponse> response =
@@ -253,7 +253,7 @@ final class LockAcquisition {
             failWithTimeout("lock_held", lastError);
             return;
         }
-        Calls.Call<Holder> call = LockCalls.await(
+        Call<Holder> call = LockCalls.await(
                         lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), calls.pacer()::isBackingOff, options)
                 .onlyIn(entry.grantor());
         isPollOutdated = calls.isRouteOutdated();

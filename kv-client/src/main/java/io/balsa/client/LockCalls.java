@@ -51,7 +51,7 @@ final class LockCalls {
      * @param options must contain an idempotency key
      * @param release revokes a lease that was granted under another name
      */
-    static Calls.Call<LockResponse> acquire(
+    static Call<LockResponse> acquire(
             String name,
             Duration ttl,
             String value,
@@ -80,20 +80,18 @@ final class LockCalls {
      *
      * @param isProbe whether an attempt must not wait, because the client needs a response to end its backoff
      */
-    static Calls.Call<Holder> await(
-            String name, long lease, Duration wait, BooleanSupplier isProbe, CallOptions given) {
+    static Call<Holder> await(String name, long lease, Duration wait, BooleanSupplier isProbe, CallOptions given) {
         CallOptions options = given.with(
                 CallOption.consistency(Consistency.LEASE), // Routes the call to the leader.
                 CallOption.deadline(wait.plus(SLACK).multipliedBy(2)));
         Supplier<HttpTransport.Request> request = () -> Operation.getRequest(RequestTarget.lock(name)
                 .with("place", lease)
                 .with("wait", (isProbe.getAsBoolean() ? 1 : Math.max(1, wait.toMillis())) + "ms"));
-        return new Calls.Call<>(
-                new Operation<>("lock", Key.of(name), true, false, request, null, holderOf(name)), options);
+        return new Call<>(new Operation<>("lock", Key.of(name), true, false, request, null, holderOf(name)), options);
     }
 
     /** Builds a request to step down. {@code options} must have an idempotency key. */
-    static Calls.Call<Long> stepDown(String name, long fence, CallOptions options) {
+    static Call<Long> stepDown(String name, long fence, CallOptions options) {
         RequestTarget target =
                 RequestTarget.path("/v1/step-down").with("name", name).with("fence", fence);
         Operation.Decoder<Long> decoder = reply -> NumberFields.of(reply).need("fence");
@@ -101,22 +99,22 @@ final class LockCalls {
                 "step down", Key.of(name), "POST", target, UnbatchedCalls.NO_BODY, decoder, options);
     }
 
-    static Calls.Call<Holder> holder(String name, CallOptions options) {
+    static Call<Holder> holder(String name, CallOptions options) {
         return UnbatchedCalls.read("holder", Key.of(name), RequestTarget.lock(name), holderOf(name), options);
     }
 
-    static Calls.Call<LockInfo> info(String name, CallOptions options) {
+    static Call<LockInfo> info(String name, CallOptions options) {
         RequestTarget target = RequestTarget.lock(name).flag("queue", true);
         return UnbatchedCalls.read("lockInfo", Key.of(name), target, reply -> lock(name, reply), options);
     }
 
-    static Calls.Call<List<Holder>> holders(String prefix, CallOptions options) {
+    static Call<List<Holder>> holders(String prefix, CallOptions options) {
         Operation.Decoder<List<Holder>> decoder = reply ->
                 LockResponses.page(reply).items().stream().map(LockInfo::holder).toList();
         return UnbatchedCalls.read("locks", null, listing(prefix).with("limit", 1_000), decoder, options);
     }
 
-    static Calls.Call<LockPage> list(String prefix, @Nullable String cursor, CallOptions options) {
+    static Call<LockPage> list(String prefix, @Nullable String cursor, CallOptions options) {
         RequestTarget target = listing(prefix).flag("queue", true).with("cursor", cursor);
         return UnbatchedCalls.read("listLocks", null, target, LockResponses::page, options);
     }

@@ -14,36 +14,35 @@ import org.jspecify.annotations.Nullable;
 final class MemberCalls {
     private MemberCalls() {}
 
-    static Calls.Call<ClusterStatus> cluster(CallOptions options) {
-        return new Calls.Call<>(
+    static Call<ClusterStatus> cluster(CallOptions options) {
+        return new Call<>(
                 Operation.read("cluster", RequestTarget.path("/v1/cluster"), StatusResponses::cluster), options);
     }
 
-    static Calls.Call<ServerStatus> status(CallOptions options) {
-        return new Calls.Call<>(
-                Operation.read("status", RequestTarget.path("/v1/status"), StatusResponses::server), options);
+    static Call<ServerStatus> status(CallOptions options) {
+        return new Call<>(Operation.read("status", RequestTarget.path("/v1/status"), StatusResponses::server), options);
     }
 
-    static Calls.Call<ClusterStatus> add(NewMember member, CallOptions options) {
+    static Call<ClusterStatus> add(NewMember member, CallOptions options) {
         Objects.requireNonNull(member, "member is null");
         String body = "{\"id\":" + quoted("id", member.id()) + ",\"raftAddress\":"
                 + quoted("raftAddress", member.raftAddress()) + ",\"promote\":" + member.promote() + "}";
         return change("add member", member.id(), "POST", "/v1/cluster/members", utf8(body), member.revision(), options);
     }
 
-    static Calls.Call<ClusterStatus> remove(String id, @Nullable Long revision, CallOptions options) {
+    static Call<ClusterStatus> remove(String id, @Nullable Long revision, CallOptions options) {
         return change("remove member", id, "DELETE", path(id), UnbatchedCalls.NO_BODY, revision, options);
     }
 
-    static Calls.Call<ClusterStatus> promote(String id, @Nullable Long revision, CallOptions options) {
+    static Call<ClusterStatus> promote(String id, @Nullable Long revision, CallOptions options) {
         return change("promote member", id, "POST", path(id) + "/promote", UnbatchedCalls.NO_BODY, revision, options);
     }
 
-    static Calls.Call<String> transfer(@Nullable String target, CallOptions options) {
+    static Call<String> transfer(@Nullable String target, CallOptions options) {
         options.checkUnfenced("a leadership transfer");
         byte[] body = target == null ? UnbatchedCalls.NO_BODY : utf8("{\"target\":" + quoted("target", target) + "}");
         String full = options.withTimeout(RequestTarget.path("/v1/cluster/leader"));
-        return new Calls.Call<>(
+        return new Call<>(
                 Operation.transfer(
                         target == null ? null : Key.of(target),
                         () -> new HttpTransport.Request("POST", full, Map.of(), () -> body),
@@ -51,7 +50,7 @@ final class MemberCalls {
                 options.withoutIdempotencyKey());
     }
 
-    private static Calls.Call<ClusterStatus> change(
+    private static Call<ClusterStatus> change(
             String verb,
             String id,
             String method,
@@ -63,7 +62,7 @@ final class MemberCalls {
         String full = options.withTimeout(RequestTarget.path(path));
         Map<String, String> headers = revision == null ? Map.of() : Map.of("If-Match", "\"" + revision + "\"");
         HttpTransport.Request request = new HttpTransport.Request(method, full, headers, () -> body);
-        return new Calls.Call<>(
+        return new Call<>(
                 Operation.write(verb, Key.of(id), () -> request, StatusResponses::cluster),
                 options.withoutIdempotencyKey());
     }

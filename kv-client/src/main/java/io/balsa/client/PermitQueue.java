@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The steps by which a semaphore or a read-write lock grants permits in order. A caller queues for {@code lock}, and
  * holds it only until it has stored its permit as a key with a separate lease.
  */
-record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
+record PermitQueue(ClientParts parts, DistributedLock lock, Participants permits) {
     private static final Duration POLL_MIN = Duration.ofMillis(250);
     private static final Duration POLL_MAX = Duration.ofSeconds(2);
 
@@ -23,8 +23,8 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
 
     /** Repeats the pass until it succeeds. A caller that loses its queue entry or lease rejoins the queue. */
     <T> T acquire(Duration wait, Pass<T> pass) {
-        try (Waiter waiter = new Waiter(calls, permits.recipe(), wait)) {
-            waiter.get(calls.leases().releases().pending(lock.name()));
+        try (Waiter waiter = new Waiter(parts, permits.recipe(), wait)) {
+            waiter.get(parts.leases().releases().pending(lock.name()));
             while (true) {
                 try {
                     T acquired = pass.run(waiter);
@@ -51,7 +51,7 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
         waiter.wakeOn(queued);
         waiter.await(queued::isDone, waiter.limit().left());
         long head = -1;
-        TimeLimit stalled = calls.leases().limit(calls.options().deadline());
+        TimeLimit stalled = parts.leases().limit(parts.calls().options().deadline());
         Duration pause = POLL_MIN;
         while (!queued.isDone()) {
             Optional<Holder> first = head(waiter);
@@ -59,7 +59,7 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
             long current = first.map(Holder::fence).orElse(0L);
             if (current > head) {
                 head = current;
-                stalled = calls.leases().limit(calls.options().deadline());
+                stalled = parts.leases().limit(parts.calls().options().deadline());
             } else if (stalled.isExpired() && !queued.isDone()) {
                 throw new NotAppliedException(
                         "lock_held",
@@ -89,7 +89,7 @@ record PermitQueue(Calls calls, DistributedLock lock, Participants permits) {
     Permit take(Waiter waiter, Held first, RenewingLease lease) {
         Permit permit = null;
         try {
-            Key key = permits.add(waiter, calls.options(CallOption.lease(lease), CallOption.fence(first)));
+            Key key = permits.add(waiter, parts.calls().options(CallOption.lease(lease), CallOption.fence(first)));
             permit = lease.isAlive() ? new HeldPermit(key, lease) : null;
             return permit;
         } finally {

@@ -11,27 +11,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadSeries {
     private final Calls calls;
-    private final AtomicReference<Calls.@Nullable Pin> pin = new AtomicReference<>();
+    private final AtomicReference<Call.@Nullable Pin> pin = new AtomicReference<>();
 
     ReadSeries(Calls calls) {
         this.calls = calls;
     }
 
-    <T> T await(Calls.Call<T> read) {
+    <T> T await(Call<T> read) {
         return calls.await(inSeries(read));
     }
 
-    <T> CompletableFuture<T> start(Calls.Call<T> read) {
+    <T> CompletableFuture<T> start(Call<T> read) {
         return calls.start(inSeries(read));
     }
 
-    private <T> Calls.Call<T> inSeries(Calls.Call<T> read) {
-        Calls.Pin first = pin.get();
+    private <T> Call<T> inSeries(Call<T> read) {
+        Call.Pin first = pin.get();
         return first == null ? read.reportingCluster(this::servedBy) : read.pinned(first);
     }
 
     private void servedBy(Cluster cluster) {
         pin.compareAndSet(
-                null, new Calls.Pin(cluster, Cluster.REPLACED, "the cluster that served the first read was replaced"));
+                null, new Call.Pin(cluster, Cluster.REPLACED, "the cluster that served the first read was replaced"));
     }
 }

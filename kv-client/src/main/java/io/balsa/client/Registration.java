@@ -38,6 +38,7 @@ public final class Registration implements AutoCloseable {
     /** Follows each write and each rejection, so that a program that keeps deleting the key causes no flood. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
+    private final ClientParts parts;
     private final Calls calls;
     private final Key key;
     private final byte[] value;
@@ -52,13 +53,14 @@ public final class Registration implements AutoCloseable {
     /** Confined to the thread. */
     private boolean mayTakeOver = true;
 
-    Registration(Calls calls, Key key, byte[] value, Duration ttl) {
+    Registration(ClientParts parts, Key key, byte[] value, Duration ttl) {
         String unused = Lifetime.text(ttl);
-        Leases leases = calls.leases();
+        Leases leases = parts.leases();
         if (leases.lifecycle().isClosed()) {
             throw Lifecycle.closed("register " + OneLine.of(key.toString()));
         }
-        this.calls = calls;
+        this.parts = parts;
+        this.calls = parts.calls();
         this.key = key;
         this.value = value;
         this.ttl = ttl;
@@ -72,13 +74,13 @@ public final class Registration implements AutoCloseable {
     }
 
     private boolean isStopped() {
-        return isClosed || calls.leases().lifecycle().isClosed();
+        return isClosed || calls.lifecycle().isClosed();
     }
 
     /** Survives any failure, including one in the error handling. */
     private void run() {
         while (!isStopped()) {
-            try (Waiter waiter = new Waiter(calls, toString(), TimeLimit.FOREVER, errors::retrying)) {
+            try (Waiter waiter = new Waiter(parts, toString(), TimeLimit.FOREVER, errors::retrying)) {
                 keepPresent(waiter);
             } catch (Throwable stoppedOrOutOfMemory) {
                 try {
@@ -97,7 +99,7 @@ public final class Registration implements AutoCloseable {
                 try {
                     awaitAndWrite(waiter);
                 } catch (BalsaException failure) {
-                    calls.leases().lifecycle().check(toString()); // Closing is no error.
+                    calls.lifecycle().check(toString()); // Closing is no error.
                     errors.retrying(failure);
                     checkAgain();
                 } catch (RuntimeException | Error internal) {
@@ -245,7 +247,7 @@ public final class Registration implements AutoCloseable {
 
         KeyWatch(Waiter waiter) {
             this.waiter = waiter;
-            this.stream = calls.watches().open(Watched.key(key).initial(), this, () -> {});
+            this.stream = parts.watches().open(Watched.key(key).initial(), this, () -> {});
         }
 
         /** Returns whether the key may have changed since the last call. Throws if the servers deny the watch. */

@@ -46,8 +46,6 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     private static final String CLOSED = "it was closed";
 
-    static final String CLUSTER_REPLACED = "the cluster that granted the lease was replaced";
-
     /**
      * The client's supervisor thread restarts a renewal or a lease-loss notification that is overdue. This is the
      * longest that it waits before trying again.
@@ -319,7 +317,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
             return;
         }
         if (RecipeFailures.code(failure).equals(Cluster.REPLACED)) {
-            lose(CLUSTER_REPLACED);
+            lose(Call.CLUSTER_REPLACED);
             return;
         }
         if (failure instanceof BalsaException refused && Problem.isDenial(refused.code())) {
@@ -483,7 +481,7 @@ final class RenewingLease extends Supervisor.Task implements Lease {
 
     void loseIfClusterReplaced() {
         if (grantor.isReplaced()) {
-            lose(CLUSTER_REPLACED);
+            lose(Call.CLUSTER_REPLACED);
         }
     }
 

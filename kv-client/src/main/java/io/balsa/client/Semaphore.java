@@ -18,26 +18,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Semaphore {
 
-    private final Calls calls;
+    private final ClientParts parts;
     private final String name;
     private final DistributedLock queueLock;
     private final Participants permits;
     private final PermitQueue queue;
 
-    Semaphore(Calls calls, String name, int permits) {
-        this(calls, name, permits, DistributedLock.TTL);
+    Semaphore(ClientParts parts, String name, int permits) {
+        this(parts, name, permits, DistributedLock.TTL);
     }
 
-    private Semaphore(Calls calls, String name, int permits, Duration ttl) {
+    private Semaphore(ClientParts parts, String name, int permits, Duration ttl) {
         if (permits < 1) {
             throw new IllegalArgumentException("a semaphore must have at least one permit; got " + permits);
         }
-        this.calls = calls;
+        this.parts = parts;
         this.name = Objects.requireNonNull(name, "name is null");
         String path = Key.of("semaphores/" + name).toString();
-        this.queueLock = new DistributedLock(calls, path).ttl(ttl);
+        this.queueLock = new DistributedLock(parts, path).ttl(ttl);
         this.permits = new Participants(toString(), path + "/", permits, "permits");
-        this.queue = new PermitQueue(calls, queueLock, this.permits);
+        this.queue = new PermitQueue(parts, queueLock, this.permits);
     }
 
     /**
@@ -48,7 +48,7 @@ public final class Semaphore {
      * @throws IllegalArgumentException if the TTL is out of range
      */
     public Semaphore ttl(Duration newTtl) {
-        return new Semaphore(calls, name, permits.count(), newTtl);
+        return new Semaphore(parts, name, permits.count(), newTtl);
     }
 
     /**

@@ -10,10 +10,11 @@ final class StepDown {
 
     private StepDown() {}
 
-    static Optional<Holder> request(Calls calls, DistributedLock lock, long fence, Duration wait) {
+    static Optional<Holder> request(ClientParts parts, DistributedLock lock, long fence, Duration wait) {
         String name = "step down " + OneLine.of(lock.name());
-        try (Waiter waiter = new Waiter(calls, name, wait)) {
-            calls.await(LockCalls.stepDown(lock.name(), fence, calls.leases().newIdempotentOptions()));
+        try (Waiter waiter = new Waiter(parts, name, wait)) {
+            parts.calls()
+                    .await(LockCalls.stepDown(lock.name(), fence, parts.leases().newIdempotentOptions()));
             try {
                 return awaitSuccessor(waiter, lock, fence);
             } catch (BalsaException failure) {

@@ -22,7 +22,7 @@ final class TxnCalls {
 
     private TxnCalls() {}
 
-    static Calls.Call<TxnResult> commit(Txn txn, CallOptions given) {
+    static Call<TxnResult> commit(Txn txn, CallOptions given) {
         Objects.requireNonNull(txn, "txn is null");
         if (given.lifetime() != null) {
             throw new IllegalArgumentException(
@@ -33,7 +33,7 @@ final class TxnCalls {
                 .requiring(leases(txn, given));
     }
 
-    static Calls.Call<byte[]> commit(byte[] json, CallOptions given) {
+    static Call<byte[]> commit(byte[] json, CallOptions given) {
         return idempotent(
                         "commit",
                         null,
@@ -45,7 +45,7 @@ final class TxnCalls {
                 .requiring(given.requiredLeases());
     }
 
-    static Calls.Call<AppendResult> append(Key prefix, byte[] value, CallOptions given) {
+    static Call<AppendResult> append(Key prefix, byte[] value, CallOptions given) {
         Objects.requireNonNull(prefix, "prefix is null");
         RequestTarget target = RequestTarget.key(prefix).with(given.lifetime());
         return idempotent("append", prefix, target, Map.of(), value, Responses::appended, given)
@@ -58,7 +58,7 @@ final class TxnCalls {
         return Stream.concat(ofKeys, options.requiredLeases().stream()).toList();
     }
 
-    private static <T> Calls.Call<T> idempotent(
+    private static <T> Call<T> idempotent(
             String verb,
             @Nullable Key key,
             RequestTarget target,
@@ -70,8 +70,7 @@ final class TxnCalls {
         String full = options.withTimeout(target);
         Supplier<HttpTransport.Request> request = () ->
                 new HttpTransport.Request("POST", full, options.headers(Precondition.NONE), () -> body).with(headers);
-        return new Calls.Call<>(Operation.write(verb, key, request, decoder), options)
-                .usingSession(options.allowsSession());
+        return new Call<>(Operation.write(verb, key, request, decoder), options).usingSession(options.allowsSession());
     }
 
     private static byte[] body(Txn txn) {

@@ -16,10 +16,10 @@ final class UnbatchedCalls {
     private UnbatchedCalls() {}
 
     /** Builds a read, and appends the consistency and the timeout to {@code target}. */
-    static <T> Calls.Call<T> read(
+    static <T> Call<T> read(
             String verb, @Nullable Key key, RequestTarget target, Operation.Decoder<T> decoder, CallOptions options) {
         target.with(options.consistency()).withTimeout(options.deadline());
-        return new Calls.Call<>(Operation.read(verb, key, target, decoder), options);
+        return new Call<>(Operation.read(verb, key, target, decoder), options);
     }
 
     /**
@@ -27,7 +27,7 @@ final class UnbatchedCalls {
      *
      * @param json the request body, or {@link #NO_BODY}
      */
-    static <T> Calls.Call<T> write(
+    static <T> Call<T> write(
             String verb,
             @Nullable Key key,
             String method,
@@ -42,6 +42,6 @@ final class UnbatchedCalls {
             return new HttpTransport.Request(method, full, headers, () -> json)
                     .with(json.length == 0 ? Map.of() : JSON);
         };
-        return new Calls.Call<>(Operation.write(verb, key, request, decoder), options);
+        return new Call<>(Operation.write(verb, key, request, decoder), options);
     }
 }

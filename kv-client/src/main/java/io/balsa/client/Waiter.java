@@ -24,6 +24,7 @@ final class Waiter implements AutoCloseable {
     /** The interval at which conditions are rechecked, in case an internal error has dropped a wake-up. */
     private static final Duration RECHECK = Duration.ofSeconds(1);
 
+    private final ClientParts parts;
     private final Calls calls;
     private final Lifecycle lifecycle;
     private final String name;
@@ -36,17 +37,18 @@ final class Waiter implements AutoCloseable {
     private @Nullable Watch watch;
     private long requests;
 
-    Waiter(Calls calls, String name, Duration wait) {
-        this(calls, name, wait, failure -> {});
+    Waiter(ClientParts parts, String name, Duration wait) {
+        this(parts, name, wait, failure -> {});
     }
 
     /** Creates a waiter that tells {@code onRetry} of each failed call that it retries. */
-    Waiter(Calls calls, String name, Duration wait, Consumer<BalsaException> onRetry) {
+    Waiter(ClientParts parts, String name, Duration wait, Consumer<BalsaException> onRetry) {
         this.onRetry = onRetry;
-        this.calls = calls;
-        this.lifecycle = calls.leases().lifecycle();
+        this.parts = parts;
+        this.calls = parts.calls();
+        this.lifecycle = calls.lifecycle();
         this.name = name;
-        this.limit = calls.leases().limit(wait);
+        this.limit = parts.leases().limit(wait);
         calls.checkMayBlock(name);
         lifecycle.check(name);
         lifecycle.track(done, wakeUps::release);
@@ -62,7 +64,7 @@ final class Waiter implements AutoCloseable {
     }
 
     /** Runs a call, retrying transient failures. A write keeps its idempotency key, whereas its write ID would change. */
-    <T> T call(Calls.Call<T> call) {
+    <T> T call(Call<T> call) {
         return retry(() -> call.usingSession(false), calls::startBlocking);
     }
 
@@ -82,7 +84,7 @@ final class Waiter implements AutoCloseable {
         while (true) {
             try {
                 // Each call has a new idempotency key. It must not get an earlier lease, whose age it would not know.
-                return retry(() -> LeaseCalls.grant(ttl, calls.options()), calls.leases()::grantRenewing);
+                return retry(() -> LeaseCalls.grant(ttl, calls.options()), parts.leases()::grantRenewing);
             } catch (UnknownOutcomeException unknown) {
                 // Whether or not the old cluster granted a lease, the new one has none.
                 if (!unknown.code().equals(Cluster.REPLACED)) {
@@ -93,8 +95,8 @@ final class Waiter implements AutoCloseable {
         }
     }
 
-    <R, T> T retry(Supplier<Calls.Call<R>> call, Function<Calls.Call<R>, CompletableFuture<T>> start) {
-        RetryPacer.Job job = calls.leases().newJob();
+    <R, T> T retry(Supplier<Call<R>> call, Function<Call<R>, CompletableFuture<T>> start) {
+        RetryPacer.Job job = parts.leases().newJob();
         while (true) {
             lifecycle.check(name);
             requests++;
@@ -142,7 +144,7 @@ final class Waiter implements AutoCloseable {
 
     /** Returns whether the condition became true in time. */
     boolean await(BooleanSupplier condition, Duration timeMax) {
-        TimeLimit step = calls.leases().limit(timeMax);
+        TimeLimit step = parts.leases().limit(timeMax);
         while (true) {
             wakeUps.drainPermits();
             lifecycle.check(name);
@@ -154,7 +156,7 @@ final class Waiter implements AutoCloseable {
             }
             Duration pause = TimeLimit.min(step.left(), RECHECK);
             // The client's clock ends the pause. The timeout covers a timer that an internal error has dropped.
-            Runnable disarm = calls.leases().schedule(pause, wakeUps::release);
+            Runnable disarm = parts.leases().schedule(pause, wakeUps::release);
             try {
                 var unused = wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException interrupted) {
@@ -174,7 +176,7 @@ final class Waiter implements AutoCloseable {
             return false;
         }
         if (watch == null) {
-            watch = calls.watches().open(Watched.prefix(prefix), new Signal(), () -> {});
+            watch = parts.watches().open(Watched.prefix(prefix), new Signal(), () -> {});
         }
         boolean inTime = await(() -> hasChanged.getAndSet(false) || denial != null || !entry.isAlive(), limit.left());
         NotAppliedException denied = denial;

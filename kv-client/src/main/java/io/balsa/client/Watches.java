@@ -41,19 +41,12 @@ final class Watches implements AutoCloseable {
     private volatile boolean closing;
     private volatile boolean closed;
 
-    Watches(
-            Endpoints endpoints,
-            HttpTransport transport,
-            TokenSource credentials,
-            RetryPacer pacer,
-            Scheduler timer,
-            ExecutorService threads,
-            Supervisor supervisor) {
-        this.endpoints = endpoints;
-        this.transport = transport;
-        this.credentials = credentials;
-        this.pacer = pacer;
-        this.timer = timer;
+    Watches(Calls calls, ExecutorService threads, Supervisor supervisor) {
+        this.endpoints = calls.endpoints();
+        this.transport = calls.transport();
+        this.credentials = calls.credentials();
+        this.pacer = calls.pacer();
+        this.timer = calls.clock();
         this.threads = threads;
         this.supervisor = supervisor;
     }

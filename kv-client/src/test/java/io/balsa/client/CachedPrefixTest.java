@@ -84,8 +84,8 @@ final class CachedPrefixTest {
         CachedPrefix cached = opened(client.cached("app/"));
         assertThat(cached.snapshot()).hasSize(1);
 
-        RoutingInternals.replaceCluster(client.calls.watches().endpoints);
-        client.calls.watches().clusterReplaced();
+        RoutingInternals.replaceCluster(client.parts.watches().endpoints);
+        client.parts.watches().clusterReplaced();
 
         assertThat(cached.await(60, LONG)).isTrue();
         assertThat(cached.snapshot()).isEmpty();

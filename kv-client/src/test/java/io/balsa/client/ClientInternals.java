@@ -32,6 +32,6 @@ public final class ClientInternals {
 
     /** Returns the number of requests that await a response, without watches and long polls. */
     public static int requestsInFlight(BalsaClient client) {
-        return client.calls.watches().transport.inFlight();
+        return client.parts.watches().transport.inFlight();
     }
 }

@@ -41,7 +41,7 @@ final class DeadlineSupervisionTest {
     }
 
     private void blockTimer(BalsaClient client) {
-        var unused = client.calls.leases().schedule(Duration.ZERO, testEnded::join);
+        var unused = client.parts.leases().schedule(Duration.ZERO, testEnded::join);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -107,7 +108,7 @@ final class DeadlineTest {
         Endpoints one = Endpoints.only(new Endpoint("http://h:1"));
 
         Invocation<String> invocation = new Invocation<>(
-                new Calls.Call<>(
+                new Call<>(
                         new Operation<>(
                                 "put",
                                 null,
@@ -286,7 +287,7 @@ final class DeadlineTest {
                         .build()) {
 
             CountDownLatch blocked = new CountDownLatch(1);
-            client.calls.leases().schedule(Duration.ZERO, () -> {
+            client.parts.leases().schedule(Duration.ZERO, () -> {
                 blocked.countDown();
                 awaitQuietly(release);
             });

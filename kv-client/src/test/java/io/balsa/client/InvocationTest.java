@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Interleaves a write's deadline with its other steps, on one thread. */
@@ -52,7 +53,7 @@ final class InvocationTest {
         Endpoints endpoints = Endpoints.only(Endpoint.parse("http://unused.invalid:1"));
         HttpTransport transport = new RecordingTransport();
         Invocation<String> write = new Invocation<>(
-                new Calls.Call<>(
+                new Call<>(
                         new Operation<>("put", null, false, false, () -> request, null, decoder),
                         new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0, false)),
                 endpoints,

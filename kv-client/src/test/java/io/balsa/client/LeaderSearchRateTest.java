@@ -26,13 +26,13 @@ final class LeaderSearchRateTest {
     }
 
     private void renew(Duration deadline) {
-        var unused = client.calls
+        var unused = client.parts
                 .leases()
                 .renew(
                         1,
                         client.calls.cluster(),
                         deadline,
-                        client.calls.leases().newJob());
+                        client.parts.leases().newJob());
         client.next("/v1/leases/1/keepalive");
     }
 

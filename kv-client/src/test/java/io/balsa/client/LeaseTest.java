@@ -74,7 +74,7 @@ final class LeaseTest {
     void oneRevocationProbesInALongOutageAndTheOthersFollow() {
         try (ScriptedCalls client = ScriptedCalls.warm(true)) {
             for (int id = 1; id <= 3; id++) {
-                RenewingLease lease = client.calls
+                RenewingLease lease = client.parts
                         .leases()
                         .startRenewing(new LeaseCalls.Granted(id, TTL), client.calls.cluster(), -TTL.toNanos())
                         .forLock("job");
@@ -105,7 +105,7 @@ final class LeaseTest {
     @Test
     void releaseOmitsItsReasonAfterAProxyDeniesIt() {
         try (ScriptedCalls client = ScriptedCalls.warm(true)) {
-            client.calls
+            client.parts
                     .leases()
                     .startRenewing(new LeaseCalls.Granted(1, TTL), client.calls.cluster(), -TTL.toNanos())
                     .forLock("job")

@@ -18,7 +18,7 @@ final class RenewalTurnsTest {
         List<Integer> counts = new ArrayList<>();
         try (ScriptedCalls client = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
             IntStream.rangeClosed(1, leases)
-                    .forEach(id -> client.calls
+                    .forEach(id -> client.parts
                             .leases()
                             .startRenewing(new LeaseCalls.Granted(id, TTL), client.calls.cluster(), 0));
             while (client.clock.nanoTime() < TTL.toNanos() + TTL.toNanos() / 8) {

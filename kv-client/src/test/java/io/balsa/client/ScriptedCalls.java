@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 /** A client's call path on one thread. The test advances its clock, and responds to each request that it sends. */
 final class ScriptedCalls implements AutoCloseable {
@@ -30,6 +31,7 @@ final class ScriptedCalls implements AutoCloseable {
     final ManualClock clock = new ManualClock();
     final Endpoints endpoints;
     final Calls calls;
+    final ClientParts parts;
     private final Queue<Sent> unseen = new ConcurrentLinkedQueue<>();
 
     ScriptedCalls(boolean usesSessions, String... urls) {
@@ -47,6 +49,7 @@ final class ScriptedCalls implements AutoCloseable {
                 new Callbacks(Runnable::run),
                 new TimerThread(),
                 clock);
+        parts = new ClientParts(calls);
     }
 
     /** Returns a client of one server, perhaps a proxy, after its first write. Sessions have the log index 7. */
@@ -100,7 +103,7 @@ final class ScriptedCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        calls.close();
+        parts.close();
     }
 
     final class Sent implements HttpTransport.Exchange {

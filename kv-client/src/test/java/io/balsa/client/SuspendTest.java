@@ -30,7 +30,7 @@ final class SuspendTest {
     SuspendTest() throws Exception {
         SuspendAwareClock clock = new SuspendAwareClock(() -> System.currentTimeMillis() + jumpMillis.get());
         timer = new TimerThread(clock);
-        supervisor = new Supervisor(timer, client.calls.watches().threads);
+        supervisor = new Supervisor(timer, client.parts.watches().threads);
         Leases leases = new Leases(client.calls, timer, Runnable::run, Observers.NONE, supervisor);
         lease = leases.startRenewing(
                 new LeaseCalls.Granted(7, Duration.ofHours(1)),

@@ -45,7 +45,7 @@ final class WaiterOutageTest {
     }
 
     private DistributedLock lock() {
-        return new DistributedLock(client.calls, "job").ttl(Duration.ofMillis(ttlMillis));
+        return new DistributedLock(client.parts, "job").ttl(Duration.ofMillis(ttlMillis));
     }
 
     private Response granted(int status, String field) {
@@ -233,7 +233,7 @@ final class WaiterOutageTest {
     @Test
     void recipeRequestsANewLeaseAfterAGrantHasTimedOut() {
         CompletableFuture<Lease> lease = CompletableFuture.supplyAsync(() -> {
-            try (Waiter waiter = new Waiter(client.calls, "recipe", FOREVER)) {
+            try (Waiter waiter = new Waiter(client.parts, "recipe", FOREVER)) {
                 return waiter.lease(Duration.ofMillis(ttlMillis));
             }
         });
@@ -344,7 +344,7 @@ final class WaiterOutageTest {
     @Test
     void holderBehindABalancerTriesOftenBeforeItsLoss() {
         try (ScriptedCalls single = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
-            single.calls
+            single.parts
                     .leases()
                     .startRenewing(new LeaseCalls.Granted(7, Duration.ofSeconds(5)), single.calls.cluster(), 0);
             single.advanceMillis(3_300);

@@ -355,7 +355,7 @@ final class WatchTest {
                 .startInternal(KeyCalls.get(Key.of("k"), client.calls.options()))
                 .thenApply(found -> client.watch(Watched.key("a"), heard));
         CompletableFuture<Watch> second = new CompletableFuture<>();
-        client.calls.leases().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
+        client.parts.leases().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
         attached.countDown();
         CompletableFuture.allOf(first, second).get();
         mayStart.countDown();
@@ -379,9 +379,9 @@ final class WatchTest {
         FakeServer server =
                 opened(new FakeServer(request -> Response.json(200, "{\"type\":\"progress\",\"revision\":57}\n")));
         BalsaClient client = opened(BalsaClient.connect(server.url()));
-        Lifecycle lifecycle = client.calls.leases().lifecycle();
+        Lifecycle lifecycle = client.calls.lifecycle();
         CountDownLatch listening = new CountDownLatch(1);
-        client.calls
+        client.parts
                 .watches()
                 .open(
                         Watched.key("a"),
