@@ -36,7 +36,7 @@ public final class Access {
      *     client certificate for {@code operator} still grants access
      */
     public Optional<NewToken> enable(CallOption... options) {
-        return calls.await(AccessCalls.enable(calls.options(options)));
+        return calls.await(AccessCalls.enable(resolve(options)));
     }
 
     /**
@@ -48,7 +48,7 @@ public final class Access {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public void disable(CallOption... options) {
-        calls.await(AccessCalls.disable(calls.options(options)));
+        calls.await(AccessCalls.disable(resolve(options)));
     }
 
     /**
@@ -60,7 +60,7 @@ public final class Access {
      * @throws NotAppliedException if the request fails
      */
     public AccessStatus whoAmI(CallOption... options) {
-        return calls.await(AccessCalls.status(calls.options(options)));
+        return calls.await(AccessCalls.status(resolve(options)));
     }
 
     /**
@@ -71,7 +71,7 @@ public final class Access {
      * @throws NotAppliedException if the request fails
      */
     public List<Role> roles(CallOption... options) {
-        return calls.await(AccessCalls.roles(calls.options(options)));
+        return calls.await(AccessCalls.roles(resolve(options)));
     }
 
     /**
@@ -84,7 +84,7 @@ public final class Access {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public Role putRole(Role role, CallOption... options) {
-        return calls.await(AccessCalls.putRole(role, calls.options(options)));
+        return calls.await(AccessCalls.putRole(role, resolve(options)));
     }
 
     /**
@@ -97,7 +97,7 @@ public final class Access {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public boolean deleteRole(String name, CallOption... options) {
-        return calls.await(AccessCalls.delete("role", "/v1/roles/", name, calls.options(options)));
+        return calls.await(AccessCalls.delete("role", "/v1/roles/", name, resolve(options)));
     }
 
     /**
@@ -108,7 +108,7 @@ public final class Access {
      * @throws NotAppliedException if the request fails
      */
     public List<User> users(CallOption... options) {
-        return calls.await(AccessCalls.users(calls.options(options)));
+        return calls.await(AccessCalls.users(resolve(options)));
     }
 
     /**
@@ -122,7 +122,7 @@ public final class Access {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public User putUser(String name, List<String> roles, CallOption... options) {
-        return calls.await(AccessCalls.putUser(name, roles, calls.options(options)));
+        return calls.await(AccessCalls.putUser(name, roles, resolve(options)));
     }
 
     /**
@@ -135,7 +135,7 @@ public final class Access {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public boolean deleteUser(String name, CallOption... options) {
-        return calls.await(AccessCalls.delete("user", "/v1/users/", name, calls.options(options)));
+        return calls.await(AccessCalls.delete("user", "/v1/users/", name, resolve(options)));
     }
 
     /**
@@ -149,7 +149,7 @@ public final class Access {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public NewToken newToken(String user, CallOption... options) {
-        return calls.await(AccessCalls.newToken(user, "", null, calls.options(options)));
+        return calls.await(AccessCalls.newToken(user, "", null, resolve(options)));
     }
 
     /**
@@ -165,7 +165,7 @@ public final class Access {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public NewToken newToken(String user, String label, @Nullable Duration ttl, CallOption... options) {
-        return calls.await(AccessCalls.newToken(user, label, ttl, calls.options(options)));
+        return calls.await(AccessCalls.newToken(user, label, ttl, resolve(options)));
     }
 
     /**
@@ -177,7 +177,7 @@ public final class Access {
      * @throws NotAppliedException if the request fails; the code is {@code user_not_found} if the user does not exist
      */
     public List<TokenInfo> tokens(String user, CallOption... options) {
-        return calls.await(AccessCalls.tokens(user, calls.options(options)));
+        return calls.await(AccessCalls.tokens(user, resolve(options)));
     }
 
     /**
@@ -190,6 +190,10 @@ public final class Access {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public boolean deleteToken(String id, CallOption... options) {
-        return calls.await(AccessCalls.delete("token", "/v1/tokens/", id, calls.options(options)));
+        return calls.await(AccessCalls.delete("token", "/v1/tokens/", id, resolve(options)));
+    }
+
+    private CallOptions resolve(CallOption... options) {
+        return CallOption.resolve(calls.defaults(), options);
     }
 }

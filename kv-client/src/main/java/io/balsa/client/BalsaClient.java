@@ -89,7 +89,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public Optional<KeyValue> get(Key key, CallOption... options) {
-        return calls.await(KeyCalls.get(key, calls.options(options)));
+        return calls.await(KeyCalls.get(key, resolve(options)));
     }
 
     /**
@@ -111,7 +111,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the value and its metadata, or empty if the key does not exist
      */
     public CompletableFuture<Optional<KeyValue>> getAsync(Key key, CallOption... options) {
-        return calls.start(KeyCalls.get(key, calls.options(options)));
+        return calls.start(KeyCalls.get(key, resolve(options)));
     }
 
     /**
@@ -130,7 +130,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public Optional<KeyValue> refresh(KeyValue known, CallOption... options) {
-        return calls.await(KeyCalls.refresh(known, calls.options(options)));
+        return calls.await(KeyCalls.refresh(known, resolve(options)));
     }
 
     /**
@@ -142,7 +142,7 @@ public final class BalsaClient implements AutoCloseable {
      *     or empty if it was deleted
      */
     public CompletableFuture<Optional<KeyValue>> refreshAsync(KeyValue known, CallOption... options) {
-        return calls.start(KeyCalls.refresh(known, calls.options(options)));
+        return calls.start(KeyCalls.refresh(known, resolve(options)));
     }
 
     /**
@@ -712,7 +712,7 @@ public final class BalsaClient implements AutoCloseable {
      * @see #deletePrefix(String, CallOption...)
      */
     public long deletePrefix(Key prefix, CallOption... options) {
-        return calls.await(KeyCalls.deletePrefix(prefix, calls.options(options)));
+        return calls.await(KeyCalls.deletePrefix(prefix, resolve(options)));
     }
 
     /**
@@ -734,7 +734,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the number of deleted keys
      */
     public CompletableFuture<Long> deletePrefixAsync(Key prefix, CallOption... options) {
-        return calls.start(KeyCalls.deletePrefix(prefix, calls.options(options)));
+        return calls.start(KeyCalls.deletePrefix(prefix, resolve(options)));
     }
 
     /**
@@ -749,7 +749,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public TxnResult commit(Txn txn, CallOption... options) {
-        return calls.await(TxnCalls.commit(txn, calls.options(options)));
+        return calls.await(TxnCalls.commit(txn, resolve(options)));
     }
 
     /**
@@ -760,7 +760,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the results of the executed branch
      */
     public CompletableFuture<TxnResult> commitAsync(Txn txn, CallOption... options) {
-        return calls.start(TxnCalls.commit(txn, calls.options(options)));
+        return calls.start(TxnCalls.commit(txn, resolve(options)));
     }
 
     /**
@@ -775,7 +775,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public AppendResult append(String prefix, String value, CallOption... options) {
-        return calls.await(TxnCalls.append(prefix(prefix), utf8(value), calls.options(options)));
+        return calls.await(TxnCalls.append(prefix(prefix), utf8(value), resolve(options)));
     }
 
     /**
@@ -790,7 +790,7 @@ public final class BalsaClient implements AutoCloseable {
      * @see #append(String, String, CallOption...)
      */
     public AppendResult append(Key prefix, byte[] value, CallOption... options) {
-        return calls.await(TxnCalls.append(prefix, copy(value), calls.options(options)));
+        return calls.await(TxnCalls.append(prefix, copy(value), resolve(options)));
     }
 
     /**
@@ -820,7 +820,7 @@ public final class BalsaClient implements AutoCloseable {
      * @see #append(String, String, CallOption...)
      */
     public AppendResult append(Key prefix, String value, CallOption... options) {
-        return calls.await(TxnCalls.append(prefix, utf8(value), calls.options(options)));
+        return calls.await(TxnCalls.append(prefix, utf8(value), resolve(options)));
     }
 
     /**
@@ -832,7 +832,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the new key and its revision
      */
     public CompletableFuture<AppendResult> appendAsync(String prefix, String value, CallOption... options) {
-        return calls.start(TxnCalls.append(prefix(prefix), utf8(value), calls.options(options)));
+        return calls.start(TxnCalls.append(prefix(prefix), utf8(value), resolve(options)));
     }
 
     /**
@@ -844,7 +844,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the new key and its revision
      */
     public CompletableFuture<AppendResult> appendAsync(Key prefix, byte[] value, CallOption... options) {
-        return calls.start(TxnCalls.append(prefix, copy(value), calls.options(options)));
+        return calls.start(TxnCalls.append(prefix, copy(value), resolve(options)));
     }
 
     /**
@@ -868,7 +868,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the new key and its revision
      */
     public CompletableFuture<AppendResult> appendAsync(Key prefix, String value, CallOption... options) {
-        return calls.start(TxnCalls.append(prefix, utf8(value), calls.options(options)));
+        return calls.start(TxnCalls.append(prefix, utf8(value), resolve(options)));
     }
 
     /**
@@ -880,7 +880,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public Page listPage(ListQuery query, CallOption... options) {
-        return calls.await(KeyCalls.page(query, calls.options(options)));
+        return calls.await(KeyCalls.page(query, resolve(options)));
     }
 
     /**
@@ -891,7 +891,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the page, with a cursor if more keys follow
      */
     public CompletableFuture<Page> listPageAsync(ListQuery query, CallOption... options) {
-        return calls.start(KeyCalls.page(query, calls.options(options)));
+        return calls.start(KeyCalls.page(query, resolve(options)));
     }
 
     /**
@@ -906,7 +906,7 @@ public final class BalsaClient implements AutoCloseable {
      *     than a quarter of the heap, or {@code listing_too_busy} if they change faster than they can be read
      */
     public Stream<KeyValue> list(ListQuery query, CallOption... options) {
-        return new ConsistentListing(calls, query, calls.options(options), null, ConsistentListing.defaultBytesMax())
+        return new ConsistentListing(calls, query, resolve(options), null, ConsistentListing.defaultBytesMax())
                 .read()
                 .entries();
     }
@@ -924,7 +924,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public Listing listWithBuffer(ListQuery query, Collection<KeyValue> buffer, CallOption... options) {
         Objects.requireNonNull(buffer, "buffer is null");
-        return new ConsistentListing(calls, query, calls.options(options), buffer, ConsistentListing.defaultBytesMax())
+        return new ConsistentListing(calls, query, resolve(options), buffer, ConsistentListing.defaultBytesMax())
                 .read();
     }
 
@@ -941,7 +941,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public Stream<KeyValue> scan(ListQuery query, CallOption... options) {
         ReadSeries pages = new ReadSeries(calls);
-        return KeyCalls.allPages(query, next -> pages.await(KeyCalls.page(next, calls.options(options))));
+        return KeyCalls.allPages(query, next -> pages.await(KeyCalls.page(next, resolve(options))));
     }
 
     /**
@@ -953,7 +953,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public KeyCount count(ListQuery query, CallOption... options) {
-        return calls.await(KeyCalls.count(query, calls.options(options)));
+        return calls.await(KeyCalls.count(query, resolve(options)));
     }
 
     /**
@@ -964,7 +964,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the number of keys
      */
     public CompletableFuture<KeyCount> countAsync(ListQuery query, CallOption... options) {
-        return calls.start(KeyCalls.count(query, calls.options(options)));
+        return calls.start(KeyCalls.count(query, resolve(options)));
     }
 
     /**
@@ -1020,7 +1020,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the client is closed, or the watch could not start
      */
     public Watch watch(Watched what, WatchListener listener) {
-        return parts.watches().openAndWait(what, listener, calls.options().deadline(), !calls.mustNotBlock());
+        return parts.watches().openAndWait(what, listener, calls.defaults().deadline(), !calls.mustNotBlock());
     }
 
     /**
@@ -1031,7 +1031,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes when {@link #watch} would return or throw
      */
     public CompletableFuture<Watch> watchAsync(Watched what, WatchListener listener) {
-        return parts.watches().openAsync(what, listener, calls.options().deadline());
+        return parts.watches().openAsync(what, listener, calls.defaults().deadline());
     }
 
     /**
@@ -1082,7 +1082,7 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     private CompletableFuture<CachedPrefix> cachedAsync(Watched prefix, CallOption... options) {
-        return CachedPrefix.open(parts.watches(), prefix, calls.options(options).deadline(), CachedPrefix.View.NONE);
+        return CachedPrefix.open(parts.watches(), prefix, resolve(options).deadline(), CachedPrefix.View.NONE);
     }
 
     /**
@@ -1098,7 +1098,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public Lease lease(Duration ttl, CallOption... options) {
-        return parts.leases().grant(ttl, calls.options(options));
+        return parts.leases().grant(ttl, resolve(options));
     }
 
     /**
@@ -1109,7 +1109,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the lease, which the caller must close
      */
     public CompletableFuture<Lease> leaseAsync(Duration ttl, CallOption... options) {
-        return parts.leases().grantAsync(ttl, calls.options(options));
+        return parts.leases().grantAsync(ttl, resolve(options));
     }
 
     /**
@@ -1122,7 +1122,7 @@ public final class BalsaClient implements AutoCloseable {
      *     exists
      */
     public Lease keepAlive(long lease, CallOption... options) {
-        return parts.leases().adopt(lease, calls.options(options));
+        return parts.leases().adopt(lease, resolve(options));
     }
 
     /**
@@ -1133,7 +1133,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with a handle that revokes the lease when it is closed
      */
     public CompletableFuture<Lease> keepAliveAsync(long lease, CallOption... options) {
-        return parts.leases().adoptAsync(lease, calls.options(options));
+        return parts.leases().adoptAsync(lease, resolve(options));
     }
 
     /**
@@ -1146,7 +1146,7 @@ public final class BalsaClient implements AutoCloseable {
      *     exists
      */
     public LeaseInfo leaseInfo(long lease, CallOption... options) {
-        return calls.await(LeaseCalls.info(lease, calls.options(options)));
+        return calls.await(LeaseCalls.info(lease, resolve(options)));
     }
 
     /**
@@ -1157,7 +1157,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the TTL, the remaining time and the number of attached keys
      */
     public CompletableFuture<LeaseInfo> leaseInfoAsync(long lease, CallOption... options) {
-        return calls.start(LeaseCalls.info(lease, calls.options(options)));
+        return calls.start(LeaseCalls.info(lease, resolve(options)));
     }
 
     /**
@@ -1169,7 +1169,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public LeasePage listLeases(@Nullable String cursor, CallOption... options) {
-        return calls.await(LeaseCalls.list(cursor, calls.options(options)));
+        return calls.await(LeaseCalls.list(cursor, resolve(options)));
     }
 
     /**
@@ -1180,7 +1180,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with a page of up to 1,000 leases
      */
     public CompletableFuture<LeasePage> listLeasesAsync(@Nullable String cursor, CallOption... options) {
-        return calls.start(LeaseCalls.list(cursor, calls.options(options)));
+        return calls.start(LeaseCalls.list(cursor, resolve(options)));
     }
 
     /**
@@ -1194,7 +1194,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public long endLease(long lease, CallOption... options) {
-        long deleted = calls.await(LeaseCalls.revoke(lease, calls.options(options)));
+        long deleted = calls.await(LeaseCalls.revoke(lease, resolve(options)));
         parts.leases().revoked(lease);
         return deleted;
     }
@@ -1207,7 +1207,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the number of deleted keys
      */
     public CompletableFuture<Long> endLeaseAsync(long lease, CallOption... options) {
-        return calls.start(LeaseCalls.revoke(lease, calls.options(options)));
+        return calls.start(LeaseCalls.revoke(lease, resolve(options)));
     }
 
     /**
@@ -1230,7 +1230,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public List<Holder> locks(String prefix, CallOption... options) {
-        return calls.await(LockCalls.holders(prefix, calls.options(options)));
+        return calls.await(LockCalls.holders(prefix, resolve(options)));
     }
 
     /**
@@ -1241,7 +1241,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the holders of the first 1,000 locks, sorted by lock name
      */
     public CompletableFuture<List<Holder>> locksAsync(String prefix, CallOption... options) {
-        return calls.start(LockCalls.holders(prefix, calls.options(options)));
+        return calls.start(LockCalls.holders(prefix, resolve(options)));
     }
 
     /**
@@ -1254,7 +1254,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public LockPage listLocks(String prefix, @Nullable String cursor, CallOption... options) {
-        return calls.await(LockCalls.list(prefix, cursor, calls.options(options)));
+        return calls.await(LockCalls.list(prefix, cursor, resolve(options)));
     }
 
     /**
@@ -1266,7 +1266,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with a page of up to 100 locks
      */
     public CompletableFuture<LockPage> listLocksAsync(String prefix, @Nullable String cursor, CallOption... options) {
-        return calls.start(LockCalls.list(prefix, cursor, calls.options(options)));
+        return calls.start(LockCalls.list(prefix, cursor, resolve(options)));
     }
 
     /**
@@ -1366,7 +1366,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public ClusterStatus cluster(CallOption... options) {
-        return calls.await(MemberCalls.cluster(calls.options(options)));
+        return calls.await(MemberCalls.cluster(resolve(options)));
     }
 
     /**
@@ -1376,7 +1376,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the status as reported by one server
      */
     public CompletableFuture<ClusterStatus> clusterAsync(CallOption... options) {
-        return calls.start(MemberCalls.cluster(calls.options(options)));
+        return calls.start(MemberCalls.cluster(resolve(options)));
     }
 
     /**
@@ -1388,7 +1388,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public Elections elections(int limit, CallOption... options) {
-        return calls.await(ElectionCalls.last(limit, calls.options(options)));
+        return calls.await(ElectionCalls.last(limit, resolve(options)));
     }
 
     /**
@@ -1399,7 +1399,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the election history, newest first
      */
     public CompletableFuture<Elections> electionsAsync(int limit, CallOption... options) {
-        return calls.start(ElectionCalls.last(limit, calls.options(options)));
+        return calls.start(ElectionCalls.last(limit, resolve(options)));
     }
 
     /**
@@ -1412,7 +1412,7 @@ public final class BalsaClient implements AutoCloseable {
      *     term
      */
     public Elections election(long term, CallOption... options) {
-        return calls.await(ElectionCalls.of(term, calls.options(options)));
+        return calls.await(ElectionCalls.of(term, resolve(options)));
     }
 
     /**
@@ -1423,7 +1423,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with a history that contains only this election
      */
     public CompletableFuture<Elections> electionAsync(long term, CallOption... options) {
-        return calls.start(ElectionCalls.of(term, calls.options(options)));
+        return calls.start(ElectionCalls.of(term, resolve(options)));
     }
 
     /**
@@ -1435,7 +1435,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public ServerStatus status(String endpoint, CallOption... options) {
-        return calls.awaitFrom(Endpoint.parse(endpoint), MemberCalls.status(calls.options(options)));
+        return calls.awaitFrom(Endpoint.parse(endpoint), MemberCalls.status(resolve(options)));
     }
 
     /**
@@ -1446,7 +1446,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the server's status
      */
     public CompletableFuture<ServerStatus> statusAsync(String endpoint, CallOption... options) {
-        return calls.startFrom(Endpoint.parse(endpoint), MemberCalls.status(calls.options(options)));
+        return calls.startFrom(Endpoint.parse(endpoint), MemberCalls.status(resolve(options)));
     }
 
     /**
@@ -1462,7 +1462,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public ClusterStatus addMember(NewMember member, CallOption... options) {
-        return calls.await(MemberCalls.add(member, calls.options(options)));
+        return calls.await(MemberCalls.add(member, resolve(options)));
     }
 
     /**
@@ -1473,7 +1473,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the cluster status after the change
      */
     public CompletableFuture<ClusterStatus> addMemberAsync(NewMember member, CallOption... options) {
-        return calls.start(MemberCalls.add(member, calls.options(options)));
+        return calls.start(MemberCalls.add(member, resolve(options)));
     }
 
     /**
@@ -1508,7 +1508,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public ClusterStatus removeMember(String id, @Nullable Long revision, CallOption... options) {
-        return calls.await(MemberCalls.remove(id, revision, calls.options(options)));
+        return calls.await(MemberCalls.remove(id, revision, resolve(options)));
     }
 
     /**
@@ -1521,7 +1521,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public CompletableFuture<ClusterStatus> removeMemberAsync(
             String id, @Nullable Long revision, CallOption... options) {
-        return calls.start(MemberCalls.remove(id, revision, calls.options(options)));
+        return calls.start(MemberCalls.remove(id, revision, resolve(options)));
     }
 
     /**
@@ -1537,7 +1537,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public ClusterStatus promoteMember(String id, @Nullable Long revision, CallOption... options) {
-        return calls.await(MemberCalls.promote(id, revision, calls.options(options)));
+        return calls.await(MemberCalls.promote(id, revision, resolve(options)));
     }
 
     /**
@@ -1550,7 +1550,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public CompletableFuture<ClusterStatus> promoteMemberAsync(
             String id, @Nullable Long revision, CallOption... options) {
-        return calls.start(MemberCalls.promote(id, revision, calls.options(options)));
+        return calls.start(MemberCalls.promote(id, revision, resolve(options)));
     }
 
     /**
@@ -1563,7 +1563,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public String transferLeadership(@Nullable String target, CallOption... options) {
-        return calls.await(MemberCalls.transfer(target, calls.options(options)));
+        return calls.await(MemberCalls.transfer(target, resolve(options)));
     }
 
     /**
@@ -1574,7 +1574,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the ID of the new leader
      */
     public CompletableFuture<String> transferLeadershipAsync(@Nullable String target, CallOption... options) {
-        return calls.start(MemberCalls.transfer(target, calls.options(options)));
+        return calls.start(MemberCalls.transfer(target, resolve(options)));
     }
 
     /**
@@ -1590,7 +1590,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public long backup(OutputStream out) throws IOException, InterruptedException {
         Operation<?> operation = Operation.read("backup", RequestTarget.path("/v1/snapshot"), reply -> "");
-        Call<?> call = new Call<>(operation, calls.options());
+        Call<?> call = new Call<>(operation, calls.defaults());
         return calls.download(call, Objects.requireNonNull(out, "out is null"));
     }
 
@@ -1630,11 +1630,11 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     private Call<PutResult> putCall(String verb, Key key, byte[] body, Precondition condition, CallOption... given) {
-        return KeyCalls.put(verb, key, body, condition, calls.options(given));
+        return KeyCalls.put(verb, key, body, condition, resolve(given));
     }
 
     private Call<Boolean> deleteCall(String verb, Key key, Precondition condition, CallOption... given) {
-        return KeyCalls.delete(verb, key, condition, calls.options(given));
+        return KeyCalls.delete(verb, key, condition, resolve(given));
     }
 
     private static Key prefix(String prefix) {
@@ -1647,5 +1647,9 @@ public final class BalsaClient implements AutoCloseable {
 
     private static byte[] copy(byte[] value) {
         return Objects.requireNonNull(value, "value is null").clone();
+    }
+
+    CallOptions resolve(CallOption... options) {
+        return CallOption.resolve(calls.defaults(), options);
     }
 }

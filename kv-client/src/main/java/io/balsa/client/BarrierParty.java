@@ -69,7 +69,7 @@ final class BarrierParty {
 
     private boolean joinAndWait(Lease lease) {
         try {
-            Key own = parties.add(waiter, calls.options(CallOption.lease(lease)));
+            Key own = parties.add(waiter, calls.defaults().withLease(lease));
             while (lease.isAlive()) {
                 if (isOpen(waiter::call) || tryOpen(own)) {
                     return true;
@@ -111,7 +111,7 @@ final class BarrierParty {
         lease.stopRenewing();
         openingLease = lease;
         Txn txn = Txn.when(all.toArray(TxnCondition[]::new)).then(Txn.put(open, parties.value(), lease.id()));
-        boolean opened = waiter.call(TxnCalls.commit(txn, calls.options()).onlyIn(lease.grantor()))
+        boolean opened = waiter.call(TxnCalls.commit(txn, calls.defaults()).onlyIn(lease.grantor()))
                 .succeeded();
         openingLease = null;
         if (!opened) {
@@ -123,7 +123,7 @@ final class BarrierParty {
     /** Revokes this party's lease, and returns whether the barrier has opened in the meantime. */
     private boolean withdraw(RenewingLease lease, Requests requests) {
         try {
-            requests.call(LeaseCalls.revoke(lease.id(), calls.options()).onlyIn(lease.grantor()));
+            requests.call(LeaseCalls.revoke(lease.id(), calls.defaults()).onlyIn(lease.grantor()));
         } catch (BalsaException failure) {
             if (!failure.code().equals("lease_not_found") && !lease.grantor().isReplaced()) {
                 throw failure;
@@ -142,7 +142,7 @@ final class BarrierParty {
     private boolean withdrawAfter(BalsaException failure, RenewingLease lease) {
         boolean timedOut = failure.code().equals("barrier_closed");
         TimeLimit limit = new TimeLimit(
-                timedOut ? calls.options().deadline() : calls.lifecycle().cleanupTime());
+                timedOut ? calls.defaults().deadline() : calls.lifecycle().cleanupTime());
         try {
             return withdraw(lease, new Requests() {
                 @Override

@@ -62,7 +62,7 @@ record Call<T>(
 
     /** Returns a copy whose deadline is at most {@code limit}, which must be positive. */
     Call<T> within(Duration limit) {
-        CallOptions limited = options.with(CallOption.deadline(TimeLimit.min(options.deadline(), limit)));
+        CallOptions limited = options.withDeadline(TimeLimit.min(options.deadline(), limit));
         return new Call<>(operation, limited, leases, pin, onServed, usesSession, job);
     }
 

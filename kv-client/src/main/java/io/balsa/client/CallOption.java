@@ -1,9 +1,11 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.protocol.Fence;
+import io.balsa.client.internal.protocol.IdempotencyKey;
 import io.balsa.client.internal.protocol.Lifetime;
 import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Overrides a client default for a single call. A call accepts one fencing token, one TTL or lease, and one idempotency
@@ -11,7 +13,7 @@ import java.util.Objects;
  * the later one applies.
  */
 public final class CallOption {
-    enum Kind {
+    private enum Kind {
         DEADLINE,
         CONSISTENCY,
         IDEMPOTENCY_KEY,
@@ -23,8 +25,8 @@ public final class CallOption {
 
     private static final CallOption EXACTLY_ONCE = new CallOption(Kind.EXACTLY_ONCE, "");
 
-    final Kind kind;
-    final Object value;
+    private final Kind kind;
+    private final Object value;
 
     private CallOption(Kind kind, Object value) {
         this.kind = kind;
@@ -145,5 +147,44 @@ public final class CallOption {
     @Override
     public String toString() {
         return kind + (kind == Kind.EXACTLY_ONCE ? "" : "=" + value);
+    }
+
+    /** Applies a caller's options. Throws IllegalArgumentException if one would cancel another's guarantee. */
+    static CallOptions resolve(CallOptions defaults, CallOption... options) {
+        return Objects.requireNonNull(options, "options is null").length == 0 ? defaults : override(defaults, options);
+    }
+
+    private static CallOptions override(CallOptions defaults, CallOption... options) {
+        Duration deadline = defaults.deadline();
+        Consistency consistency = defaults.consistency();
+        IdempotencyKey key = defaults.idempotencyKey();
+        Lifetime lifetime = defaults.lifetime();
+        Fence fence = defaults.fence();
+        String ownKey = null;
+        for (CallOption option : options) {
+            switch (Objects.requireNonNull(option, "options contains null").kind) {
+                case DEADLINE -> deadline = (Duration) option.value;
+                case CONSISTENCY -> consistency = (Consistency) option.value;
+                case IDEMPOTENCY_KEY -> ownKey = only("idempotency key", ownKey, (String) option.value);
+                case EXACTLY_ONCE -> key = defaults.newRandomKey();
+                case TTL, LEASE -> lifetime = only("TTL or lease", lifetime, (Lifetime) option.value);
+                case FENCE -> fence = only("fencing token", fence, (Fence) option.value);
+            }
+        }
+        return new CallOptions(
+                deadline,
+                consistency,
+                ownKey == null ? key : new IdempotencyKey(ownKey, defaults.newestRevision()),
+                lifetime,
+                fence,
+                defaults.newestRevision(),
+                defaults.allowsSession() && ownKey == null);
+    }
+
+    private static <T> T only(String what, @Nullable T earlier, T later) {
+        if (earlier != null && !earlier.equals(later)) {
+            throw new IllegalArgumentException("a call accepts only one " + what + "; remove one of the options");
+        }
+        return later;
     }
 }

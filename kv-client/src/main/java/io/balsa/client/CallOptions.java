@@ -41,41 +41,6 @@ record CallOptions(
         static final SecureRandom RANDOM = new SecureRandom();
     }
 
-    /** Applies a caller's options. Throws IllegalArgumentException if one would cancel another's guarantee. */
-    CallOptions with(CallOption... options) {
-        Duration chosenDeadline = deadline;
-        Consistency chosenConsistency = consistency;
-        IdempotencyKey chosenKey = idempotencyKey;
-        Lifetime chosenLifetime = lifetime;
-        Fence chosenFence = fence;
-        String ownKey = null;
-        for (CallOption option : Objects.requireNonNull(options, "options is null")) {
-            switch (Objects.requireNonNull(option, "options contains null").kind) {
-                case DEADLINE -> chosenDeadline = (Duration) option.value;
-                case CONSISTENCY -> chosenConsistency = (Consistency) option.value;
-                case IDEMPOTENCY_KEY -> ownKey = only("idempotency key", ownKey, (String) option.value);
-                case EXACTLY_ONCE -> chosenKey = new IdempotencyKey(randomKey(), newestRevision);
-                case TTL, LEASE -> chosenLifetime = only("TTL or lease", chosenLifetime, (Lifetime) option.value);
-                case FENCE -> chosenFence = only("fencing token", chosenFence, (Fence) option.value);
-            }
-        }
-        return new CallOptions(
-                chosenDeadline,
-                chosenConsistency,
-                ownKey == null ? chosenKey : new IdempotencyKey(ownKey, newestRevision),
-                chosenLifetime,
-                chosenFence,
-                newestRevision,
-                allowsSession && ownKey == null);
-    }
-
-    private static <T> T only(String what, @Nullable T earlier, T later) {
-        if (earlier != null && !earlier.equals(later)) {
-            throw new IllegalArgumentException("a call accepts only one " + what + "; remove one of the options");
-        }
-        return later;
-    }
-
     /** Throws IllegalArgumentException if there is a fencing token, for a write that the servers cannot fence. */
     void checkUnfenced(String verb) {
         if (fence != null) {
@@ -84,9 +49,36 @@ record CallOptions(
         }
     }
 
+    CallOptions withDeadline(Duration time) {
+        return new CallOptions(
+                checked("deadline", time), consistency, idempotencyKey, lifetime, fence, newestRevision, allowsSession);
+    }
+
+    CallOptions withConsistency(Consistency chosen) {
+        return new CallOptions(deadline, chosen, idempotencyKey, lifetime, fence, newestRevision, allowsSession);
+    }
+
+    CallOptions withLease(Lease lease) {
+        return new CallOptions(
+                deadline, consistency, idempotencyKey, Lifetime.of(lease), fence, newestRevision, allowsSession);
+    }
+
+    CallOptions withFence(Held held) {
+        return new CallOptions(
+                deadline, consistency, idempotencyKey, lifetime, Fence.of(held), newestRevision, allowsSession);
+    }
+
     /** Returns options that have an idempotency key: the caller's, or else a random one. */
     CallOptions withIdempotencyKey() {
-        return idempotencyKey == null ? with(CallOption.exactlyOnce()) : this;
+        return idempotencyKey == null
+                ? new CallOptions(deadline, consistency, newRandomKey(), lifetime, fence, newestRevision, allowsSession)
+                : this;
+    }
+
+    /** Returns options with this idempotency key, which no write session replaces. */
+    CallOptions withIdempotencyKey(String key) {
+        return new CallOptions(
+                deadline, consistency, new IdempotencyKey(key, newestRevision), lifetime, fence, newestRevision, false);
     }
 
     /** Returns the options for a write whose route takes no idempotency key, so that it is not retried as if it did. */
@@ -127,9 +119,9 @@ record CallOptions(
         return time;
     }
 
-    private static String randomKey() {
+    IdempotencyKey newRandomKey() {
         byte[] key = new byte[RANDOM_KEY_BYTES];
         Keys.RANDOM.nextBytes(key);
-        return HexFormat.of().formatHex(key);
+        return new IdempotencyKey(HexFormat.of().formatHex(key), newestRevision);
     }
 }

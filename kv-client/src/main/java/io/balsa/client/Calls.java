@@ -137,8 +137,8 @@ final class Calls {
         });
     }
 
-    CallOptions options(CallOption... options) {
-        return options != null && options.length == 0 ? defaults : defaults.with(options);
+    CallOptions defaults() {
+        return defaults;
     }
 
     Cluster cluster() {

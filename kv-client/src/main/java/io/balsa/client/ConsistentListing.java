@@ -59,7 +59,7 @@ final class ConsistentListing {
         this.reads = new ReadSeries(calls);
         this.query = Objects.requireNonNull(query, "query is null");
         this.options = options;
-        this.linearizable = options.with(CallOption.consistency(Consistency.LINEARIZABLE));
+        this.linearizable = options.withConsistency(Consistency.LINEARIZABLE);
         this.entries = buffer == null ? new ArrayList<>() : buffer;
         this.areEntriesInMemory = buffer == null;
         this.bytesMax = bytesMax;

@@ -69,7 +69,7 @@ public final class Counter {
     }
 
     private Txn adding(long by, CallOption... options) {
-        if (client.calls.options(options).lifetime() != null) {
+        if (client.resolve(options).lifetime() != null) {
             throw new IllegalArgumentException(
                     "the ttl and lease options do not apply to add; for a counter that expires,"
                             + " first call client.create(key, \"0\", option), whose lease every addition keeps");

@@ -134,7 +134,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the request fails
      */
     public Optional<Holder> holder(CallOption... options) {
-        return readIfHeld(LockCalls.holder(name, calls.options(options)));
+        return readIfHeld(LockCalls.holder(name, resolve(options)));
     }
 
     /**
@@ -144,7 +144,7 @@ public final class DistributedLock {
      * @return a future that completes with the holder, or empty if the lock is free
      */
     public CompletableFuture<Optional<Holder>> holderAsync(CallOption... options) {
-        return emptyIfFree(calls.start(LockCalls.holder(name, calls.options(options))));
+        return emptyIfFree(calls.start(LockCalls.holder(name, resolve(options))));
     }
 
     /**
@@ -155,7 +155,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the request fails
      */
     public Optional<LockInfo> info(CallOption... options) {
-        return readIfHeld(LockCalls.info(name, calls.options(options)));
+        return readIfHeld(LockCalls.info(name, resolve(options)));
     }
 
     /**
@@ -238,5 +238,9 @@ public final class DistributedLock {
     @Override
     public String toString() {
         return "lock " + name;
+    }
+
+    private CallOptions resolve(CallOption... options) {
+        return CallOption.resolve(calls.defaults(), options);
     }
 }

@@ -38,7 +38,7 @@ public final class History {
      * @throws NotAppliedException if the request fails
      */
     public HistoryStatus status(CallOption... options) {
-        return calls.await(HistoryCalls.status(calls.options(options)));
+        return calls.await(HistoryCalls.status(resolve(options)));
     }
 
     /**
@@ -48,7 +48,7 @@ public final class History {
      * @return a future that completes with the status
      */
     public CompletableFuture<HistoryStatus> statusAsync(CallOption... options) {
-        return calls.start(HistoryCalls.status(calls.options(options)));
+        return calls.start(HistoryCalls.status(resolve(options)));
     }
 
     /**
@@ -60,7 +60,7 @@ public final class History {
      */
     public RevisionView pin(CallOption... options) {
         ReadSeries reads = new ReadSeries(calls);
-        HistoryStatus status = reads.await(HistoryCalls.status(calls.options(options)));
+        HistoryStatus status = reads.await(HistoryCalls.status(resolve(options)));
         if (!status.enabled()) {
             throw new NotAppliedException(Problem.HISTORY_OFF, "history is off; turn it on with 'balsa history on'");
         }
@@ -94,7 +94,7 @@ public final class History {
     public Stream<KeyVersion> versions(Key key, CallOption... options) {
         ReadSeries pages = new ReadSeries(calls);
         Function<@Nullable String, VersionPage> fetch =
-                cursor -> pages.await(HistoryCalls.versions(key, PAGE_SIZE, cursor, calls.options(options)));
+                cursor -> pages.await(HistoryCalls.versions(key, PAGE_SIZE, cursor, resolve(options)));
         return Stream.iterate(
                         fetch.apply(null),
                         page -> page != null,
@@ -114,7 +114,7 @@ public final class History {
      * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
      */
     public VersionPage versionsPage(Key key, int pageSize, @Nullable String cursor, CallOption... options) {
-        return calls.await(HistoryCalls.versions(key, pageSize, cursor, calls.options(options)));
+        return calls.await(HistoryCalls.versions(key, pageSize, cursor, resolve(options)));
     }
 
     /**
@@ -128,7 +128,7 @@ public final class History {
      */
     public CompletableFuture<VersionPage> versionsPageAsync(
             Key key, int pageSize, @Nullable String cursor, CallOption... options) {
-        return calls.start(HistoryCalls.versions(key, pageSize, cursor, calls.options(options)));
+        return calls.start(HistoryCalls.versions(key, pageSize, cursor, resolve(options)));
     }
 
     /**
@@ -143,7 +143,7 @@ public final class History {
      * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
      */
     public TimedVersionPage timedVersionsPage(Key key, int pageSize, @Nullable String cursor, CallOption... options) {
-        return calls.await(HistoryCalls.timedVersions(key, pageSize, cursor, calls.options(options)));
+        return calls.await(HistoryCalls.timedVersions(key, pageSize, cursor, resolve(options)));
     }
 
     /**
@@ -157,7 +157,7 @@ public final class History {
      */
     public RevisionView at(Instant time, CallOption... options) {
         ReadSeries reads = new ReadSeries(calls);
-        return new RevisionView(calls, reads, reads.await(HistoryCalls.revisionAt(time, calls.options(options))));
+        return new RevisionView(calls, reads, reads.await(HistoryCalls.revisionAt(time, resolve(options))));
     }
 
     /**
@@ -170,7 +170,7 @@ public final class History {
      * @throws NotAppliedException if the request fails; the code is {@code history_off} if history is off
      */
     public Optional<Instant> timeOf(long revision, CallOption... options) {
-        return calls.await(HistoryCalls.timeOf(revision, calls.options(options)));
+        return calls.await(HistoryCalls.timeOf(revision, resolve(options)));
     }
 
     /**
@@ -195,7 +195,7 @@ public final class History {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public HistoryStatus enable(HistoryLimits limits, CallOption... options) {
-        return calls.await(HistoryCalls.enable(limits, calls.options(options)));
+        return calls.await(HistoryCalls.enable(limits, resolve(options)));
     }
 
     /**
@@ -207,7 +207,7 @@ public final class History {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public HistoryStatus disable(CallOption... options) {
-        return calls.await(HistoryCalls.disable(calls.options(options)));
+        return calls.await(HistoryCalls.disable(resolve(options)));
     }
 
     /**
@@ -221,7 +221,7 @@ public final class History {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public HistoryStatus compact(long revision, CallOption... options) {
-        return calls.await(HistoryCalls.compact(revision, calls.options(options)));
+        return calls.await(HistoryCalls.compact(revision, resolve(options)));
     }
 
     /**
@@ -235,6 +235,10 @@ public final class History {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public HistoryStatus advance(long revision, CallOption... options) {
-        return calls.await(HistoryCalls.advance(revision, calls.options(options)));
+        return calls.await(HistoryCalls.advance(revision, resolve(options)));
+    }
+
+    private CallOptions resolve(CallOption... options) {
+        return CallOption.resolve(calls.defaults(), options);
     }
 }

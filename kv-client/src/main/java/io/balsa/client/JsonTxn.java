@@ -18,6 +18,6 @@ public final class JsonTxn {
      * @return the body of the response
      */
     public static byte[] commit(BalsaClient client, byte[] request, CallOption... options) {
-        return client.calls.await(TxnCalls.commit(request, client.calls.options(options)));
+        return client.calls.await(TxnCalls.commit(request, client.resolve(options)));
     }
 }

@@ -39,14 +39,14 @@ final class LeaseCalls {
     static Call<Granted> grant(Duration ttl, CallOptions given) {
         byte[] body = ("{\"ttl\":\"" + Lifetime.text(ttl) + "\"}").getBytes(StandardCharsets.US_ASCII);
         Duration inTime = ttl.dividedBy(2);
-        CallOptions options = given.deadline().compareTo(inTime) > 0 ? given.with(CallOption.deadline(inTime)) : given;
+        CallOptions options = given.deadline().compareTo(inTime) > 0 ? given.withDeadline(inTime) : given;
         return UnbatchedCalls.write(
                 "lease", null, "POST", RequestTarget.path(LEASES), body, Granted::read, options.withIdempotencyKey());
     }
 
     /** Builds a lease renewal. It is idempotent and therefore retried like a read, and it is sent to the leader. */
     static Call<Granted> keepAlive(long lease, CallOptions given) {
-        CallOptions options = given.with(CallOption.consistency(Consistency.LEASE));
+        CallOptions options = given.withConsistency(Consistency.LEASE);
         String target = options.withTimeout(target(lease, "/keepalive"));
         HttpTransport.Request request =
                 new HttpTransport.Request("POST", target, Map.of(), HttpTransport.Request.NO_BODY);

@@ -39,7 +39,7 @@ final class LeaseRevoker {
 
     private CompletableFuture<?> revoke(long lease, Cluster grantor, Duration ttl, @Nullable ReleaseReason reason) {
         CallOptions options =
-                reason == null ? calls.options() : calls.options(CallOption.idempotencyKey(reason.toIdempotencyKey()));
+                reason == null ? calls.defaults() : calls.defaults().withIdempotencyKey(reason.toIdempotencyKey());
         Cleanup<Long> revocation =
                 new Cleanup<>(LeaseCalls.revoke(lease, options).onlyIn(grantor), ttl, (keys, failure) -> {
                     boolean proxyMayObjectToText = reason != null
@@ -75,7 +75,7 @@ final class LeaseRevoker {
 
     /** Revokes a lease unless it has keys. */
     void releaseIfUnused(long lease, Cluster grantor, Duration ttl) {
-        CallOptions options = calls.options(CallOption.consistency(Consistency.LINEARIZABLE));
+        CallOptions options = calls.defaults().withConsistency(Consistency.LINEARIZABLE);
         lifecycle.track(calls.startInternal(LeaseCalls.info(lease, options).onlyIn(grantor))
                 .thenAccept(info -> {
                     if (info.keys() == 0) {
@@ -95,7 +95,7 @@ final class LeaseRevoker {
         if (all == null || calls.pacer().isBackingOff()) {
             ended.complete(true);
         } else {
-            Runnable disarm = timer.arm(calls.options().deadline(), () -> ended.complete(false));
+            Runnable disarm = timer.arm(calls.defaults().deadline(), () -> ended.complete(false));
             var unused = all.whenComplete((result, failure) -> {
                 disarm.run();
                 ended.complete(true);

@@ -159,7 +159,7 @@ final class Leases implements AutoCloseable {
 
     /** Returns options with a new idempotency key, to share between all retries of one operation. */
     CallOptions newIdempotentOptions() {
-        return calls.options(CallOption.exactlyOnce());
+        return calls.defaults().withIdempotencyKey();
     }
 
     /**
@@ -241,7 +241,7 @@ final class Leases implements AutoCloseable {
 
     CompletableFuture<LeaseCalls.Granted> renew(long lease, Cluster grantor, Duration deadline, RetryPacer.Job job) {
         CompletableFuture<LeaseCalls.Granted> renewal =
-                calls.startInternal(LeaseCalls.keepAlive(lease, calls.options(CallOption.deadline(deadline)))
+                calls.startInternal(LeaseCalls.keepAlive(lease, calls.defaults().withDeadline(deadline))
                         .onlyIn(grantor)
                         .pacedBy(job));
         latestRenewal = renewal;

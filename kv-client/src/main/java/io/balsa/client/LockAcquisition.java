@@ -178,8 +178,7 @@ final class LockAcquisition {
         // Wait at most half of the TTL, because a lease that arrived later would be close to expiry.
         Duration inTime = lock.ttl().dividedBy(2);
         Duration deadline = options.deadline().compareTo(inTime) > 0 ? inTime : options.deadline();
-        Call<LockCalls.LockResponse> request =
-                leases.lockRequest(lock, true, options.with(CallOption.deadline(deadline)));
+        Call<LockCalls.LockResponse> request = leases.lockRequest(lock, true, options.withDeadline(deadline));
         Cluster target = calls.cluster();
         CompletableFuture<LockCalls.LockResponse> response =
                 calls.startInternal(request.pacedInBackoff(job).reportingCluster(cluster -> grantor = cluster));

@@ -81,9 +81,8 @@ final class LockCalls {
      * @param isProbe whether an attempt must not wait, because the client needs a response to end its backoff
      */
     static Call<Holder> await(String name, long lease, Duration wait, BooleanSupplier isProbe, CallOptions given) {
-        CallOptions options = given.with(
-                CallOption.consistency(Consistency.LEASE), // Routes the call to the leader.
-                CallOption.deadline(wait.plus(SLACK).multipliedBy(2)));
+        CallOptions options = given.withConsistency(Consistency.LEASE) // Routes the call to the leader.
+                .withDeadline(wait.plus(SLACK).multipliedBy(2));
         Supplier<HttpTransport.Request> request = () -> Operation.getRequest(RequestTarget.lock(name)
                 .with("place", lease)
                 .with("wait", (isProbe.getAsBoolean() ? 1 : Math.max(1, wait.toMillis())) + "ms"));

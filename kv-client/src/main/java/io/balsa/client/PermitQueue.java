@@ -51,7 +51,7 @@ record PermitQueue(ClientParts parts, DistributedLock lock, Participants permits
         waiter.wakeOn(queued);
         waiter.await(queued::isDone, waiter.limit().left());
         long head = -1;
-        TimeLimit stalled = parts.leases().limit(parts.calls().options().deadline());
+        TimeLimit stalled = parts.leases().limit(parts.calls().defaults().deadline());
         Duration pause = POLL_MIN;
         while (!queued.isDone()) {
             Optional<Holder> first = head(waiter);
@@ -59,7 +59,7 @@ record PermitQueue(ClientParts parts, DistributedLock lock, Participants permits
             long current = first.map(Holder::fence).orElse(0L);
             if (current > head) {
                 head = current;
-                stalled = parts.leases().limit(parts.calls().options().deadline());
+                stalled = parts.leases().limit(parts.calls().defaults().deadline());
             } else if (stalled.isExpired() && !queued.isDone()) {
                 throw new NotAppliedException(
                         "lock_held",
@@ -89,7 +89,8 @@ record PermitQueue(ClientParts parts, DistributedLock lock, Participants permits
     Permit take(Waiter waiter, Held first, RenewingLease lease) {
         Permit permit = null;
         try {
-            Key key = permits.add(waiter, parts.calls().options(CallOption.lease(lease), CallOption.fence(first)));
+            Key key = permits.add(
+                    waiter, parts.calls().defaults().withLease(lease).withFence(first));
             permit = lease.isAlive() ? new HeldPermit(key, lease) : null;
             return permit;
         } finally {

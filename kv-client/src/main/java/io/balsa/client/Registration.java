@@ -154,7 +154,7 @@ public final class Registration implements AutoCloseable {
 
     /** Returns false if the key has changed meanwhile, which the watch is about to report. */
     private boolean write(Waiter waiter, RenewingLease own, Precondition condition) {
-        CallOptions options = calls.options(CallOption.lease(own), CallOption.exactlyOnce());
+        CallOptions options = calls.defaults().withLease(own).withIdempotencyKey();
         try {
             waiter.call(KeyCalls.put("register", key, value, condition, options));
             mayTakeOver = false;

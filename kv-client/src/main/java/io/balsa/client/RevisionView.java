@@ -59,7 +59,7 @@ public final class RevisionView {
      * @throws NotAppliedException if the request fails
      */
     public Optional<KeyValue> get(Key key, CallOption... options) {
-        return reads.await(KeyCalls.getAt(key, revision, calls.options(options)));
+        return reads.await(KeyCalls.getAt(key, revision, resolve(options)));
     }
 
     /**
@@ -81,7 +81,7 @@ public final class RevisionView {
      * @return a future that completes with the value and its metadata, or empty if the key did not exist
      */
     public CompletableFuture<Optional<KeyValue>> getAsync(Key key, CallOption... options) {
-        return reads.start(KeyCalls.getAt(key, revision, calls.options(options)));
+        return reads.start(KeyCalls.getAt(key, revision, resolve(options)));
     }
 
     /**
@@ -94,7 +94,7 @@ public final class RevisionView {
      * @throws NotAppliedException if the request fails
      */
     public Page listPage(ListQuery query, CallOption... options) {
-        return reads.await(KeyCalls.page(query, revision, calls.options(options)));
+        return reads.await(KeyCalls.page(query, revision, resolve(options)));
     }
 
     /**
@@ -105,7 +105,7 @@ public final class RevisionView {
      * @return a future that completes with the page
      */
     public CompletableFuture<Page> listPageAsync(ListQuery query, CallOption... options) {
-        return reads.start(KeyCalls.page(query, revision, calls.options(options)));
+        return reads.start(KeyCalls.page(query, revision, resolve(options)));
     }
 
     /**
@@ -131,7 +131,7 @@ public final class RevisionView {
      * @throws NotAppliedException if the request fails
      */
     public KeyCount count(ListQuery query, CallOption... options) {
-        return reads.await(KeyCalls.count(query, revision, calls.options(options)));
+        return reads.await(KeyCalls.count(query, revision, resolve(options)));
     }
 
     /**
@@ -142,6 +142,10 @@ public final class RevisionView {
      * @return a future that completes with the number of keys
      */
     public CompletableFuture<KeyCount> countAsync(ListQuery query, CallOption... options) {
-        return reads.start(KeyCalls.count(query, revision, calls.options(options)));
+        return reads.start(KeyCalls.count(query, revision, resolve(options)));
+    }
+
+    private CallOptions resolve(CallOption... options) {
+        return CallOption.resolve(calls.defaults(), options);
     }
 }

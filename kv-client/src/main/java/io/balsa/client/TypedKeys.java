@@ -341,7 +341,7 @@ public final class TypedKeys<T> {
 
     private CompletableFuture<TypedCache<T>> openCache(Watched prefix, CallOption... options) {
         return TypedCache.open(
-                client.parts.watches(), prefix, client.calls.options(options).deadline(), codec);
+                client.parts.watches(), prefix, client.resolve(options).deadline(), codec);
     }
 
     private TypedValue<T> decoded(KeyValue found) {

@@ -60,7 +60,7 @@ final class Waiter implements AutoCloseable {
 
     /** Returns the options for a linearizable read, regardless of the client's default. */
     CallOptions linearizable() {
-        return calls.options(CallOption.consistency(Consistency.LINEARIZABLE));
+        return calls.defaults().withConsistency(Consistency.LINEARIZABLE);
     }
 
     /** Runs a call, retrying transient failures. A write keeps its idempotency key, whereas its write ID would change. */
@@ -84,7 +84,7 @@ final class Waiter implements AutoCloseable {
         while (true) {
             try {
                 // Each call has a new idempotency key. It must not get an earlier lease, whose age it would not know.
-                return retry(() -> LeaseCalls.grant(ttl, calls.options()), parts.leases()::grantRenewing);
+                return retry(() -> LeaseCalls.grant(ttl, calls.defaults()), parts.leases()::grantRenewing);
             } catch (UnknownOutcomeException unknown) {
                 // Whether or not the old cluster granted a lease, the new one has none.
                 if (!unknown.code().equals(Cluster.REPLACED)) {

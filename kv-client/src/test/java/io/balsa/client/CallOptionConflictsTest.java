@@ -5,6 +5,7 @@ import static io.balsa.client.CallOption.exactlyOnce;
 import static io.balsa.client.CallOption.fence;
 import static io.balsa.client.CallOption.idempotencyKey;
 import static io.balsa.client.CallOption.lease;
+import static io.balsa.client.CallOption.resolve;
 import static io.balsa.client.CallOption.ttl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -23,17 +24,17 @@ final class CallOptionConflictsTest {
 
     @Test
     void secondFenceLifetimeOrIdempotencyKeyIsRejected() {
-        assertRejected("one fencing token", () -> DEFAULTS.with(fence("a", 1), fence("b", 2)));
-        assertRejected("one fencing token", () -> DEFAULTS.with(fence("a", 1)).with(fence("a", 2)));
-        assertRejected("one TTL or lease", () -> DEFAULTS.with(lease(7), ttl(MINUTE)));
-        assertRejected("one TTL or lease", () -> DEFAULTS.with(lease(7), lease(8)));
-        assertRejected("one idempotency key", () -> DEFAULTS.with(idempotencyKey("a"), idempotencyKey("b")));
+        assertRejected("one fencing token", () -> resolve(DEFAULTS, fence("a", 1), fence("b", 2)));
+        assertRejected("one fencing token", () -> resolve(resolve(DEFAULTS, fence("a", 1)), fence("a", 2)));
+        assertRejected("one TTL or lease", () -> resolve(DEFAULTS, lease(7), ttl(MINUTE)));
+        assertRejected("one TTL or lease", () -> resolve(DEFAULTS, lease(7), lease(8)));
+        assertRejected("one idempotency key", () -> resolve(DEFAULTS, idempotencyKey("a"), idempotencyKey("b")));
     }
 
     @Test
     void equalOptionsAndDeadlinesMayBeRepeated() {
         CallOptions options =
-                DEFAULTS.with(fence("a", 1), deadline(Duration.ofSeconds(2)), fence("a", 1), deadline(MINUTE));
+                resolve(DEFAULTS, fence("a", 1), deadline(Duration.ofSeconds(2)), fence("a", 1), deadline(MINUTE));
 
         assertThat(options.headers(Precondition.NONE)).containsEntry("If-Fence", "a=1");
         assertThat(options.deadline()).isEqualTo(MINUTE);
@@ -41,13 +42,13 @@ final class CallOptionConflictsTest {
 
     @Test
     void exactlyOnceKeepsTheCallersIdempotencyKey() {
-        assertThat(DEFAULTS.with(idempotencyKey("mine"), exactlyOnce()).headers(Precondition.NONE))
+        assertThat(resolve(DEFAULTS, idempotencyKey("mine"), exactlyOnce()).headers(Precondition.NONE))
                 .containsEntry("Idempotency-Key", "mine");
     }
 
     @Test
     void writeThatCannotBeFencedRejectsAFence() {
-        CallOptions fenced = DEFAULTS.with(fence("a", 1));
+        CallOptions fenced = resolve(DEFAULTS, fence("a", 1));
         List<ThrowingCallable> writes = List.of(
                 () -> LeaseCalls.revoke(7, fenced),
                 () -> MemberCalls.remove("n2", null, fenced),

@@ -72,7 +72,7 @@ final class CallbackExecutorTest {
     void blockingCallOnTheEventLoopIsRejectedWithoutSending() throws Exception {
         try (BalsaClient client = builder().callbackExecutor(Runnable::run).build()) {
             var onIoThread = client.calls
-                    .startInternal(KeyCalls.get(Key.of("first"), client.calls.options()))
+                    .startInternal(KeyCalls.get(Key.of("first"), client.calls.defaults()))
                     .thenApply(found -> catchThrowable(() -> client.put("second", "v")));
             attached.release();
             Throwable refused = onIoThread.get();

@@ -122,20 +122,21 @@ final class ConsistentListingTest {
     void memoryLimitCoversThePagesOnlyWithoutABuffer() {
         Calls calls = client.calls;
         respond(page(5, "c", "a1", "b1"), page(5, "", "c1"));
-        assertThatThrownBy(new ConsistentListing(calls, ListQuery.all(), calls.options(), null, 200)::read)
+        assertThatThrownBy(new ConsistentListing(calls, ListQuery.all(), calls.defaults(), null, 200)::read)
                 .isInstanceOfSatisfying(
                         NotAppliedException.class,
                         failure -> assertThat(failure.code()).isEqualTo("listing_too_large"));
         assertThat(requests()).hasSize(1);
 
         respond(page(5, "c", "a1", "b1"), page(6, "", "c1"), page(7, "", "a7"));
-        assertThat(new ConsistentListing(calls, ListQuery.all(), calls.options(), new ArrayList<>(), 200)
+        assertThat(new ConsistentListing(calls, ListQuery.all(), calls.defaults(), new ArrayList<>(), 200)
                         .read()
                         .entries())
                 .hasSize(3);
 
         respond(page(5, "c", "a1"), page(6, "", "c1"), page(7, "", "a7", "b7"));
-        assertThatThrownBy(new ConsistentListing(calls, ListQuery.all(), calls.options(), new ArrayList<>(), 200)::read)
+        assertThatThrownBy(
+                        new ConsistentListing(calls, ListQuery.all(), calls.defaults(), new ArrayList<>(), 200)::read)
                 .hasMessageContaining("of memory");
     }
 

@@ -217,7 +217,7 @@ final class LockTest {
         try (BalsaClient direct = BalsaClient.connect(server.url())) {
             DistributedLock job = direct.lock("job");
             CompletableFuture<Held> held = direct.calls
-                    .startInternal(KeyCalls.get(Key.of("k"), direct.calls.options()))
+                    .startInternal(KeyCalls.get(Key.of("k"), direct.calls.defaults()))
                     .handle((found, failure) -> job.acquire(LONG));
             attached.countDown();
             assertThatThrownBy(held::join).hasCauseInstanceOf(IllegalStateException.class);

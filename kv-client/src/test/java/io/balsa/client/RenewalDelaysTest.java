@@ -36,7 +36,7 @@ final class RenewalDelaysTest extends BatchFixture {
                 .connectionsPerEndpointMax(1)
                 .build()) {
             var slow = client.calls
-                    .startInternal(KeyCalls.get(Key.of("k"), client.calls.options()))
+                    .startInternal(KeyCalls.get(Key.of("k"), client.calls.defaults()))
                     .thenRun(decoding::acquireUninterruptibly);
             awaitInFlight(slow);
             assertThat(renew(client, 7).get().id()).isEqualTo(7);
@@ -87,6 +87,6 @@ final class RenewalDelaysTest extends BatchFixture {
 
     private static CompletableFuture<LeaseCalls.Granted> renew(BalsaClient client, long lease) {
         return client.calls.startInternal(
-                LeaseCalls.keepAlive(lease, client.calls.options(CallOption.deadline(Duration.ofHours(1)))));
+                LeaseCalls.keepAlive(lease, client.calls.defaults().withDeadline(Duration.ofHours(1))));
     }
 }

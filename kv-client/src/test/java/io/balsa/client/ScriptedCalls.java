@@ -65,12 +65,12 @@ final class ScriptedCalls implements AutoCloseable {
     }
 
     CompletableFuture<PutResult> put(String key, CallOption... options) {
-        return calls.startBlocking(
-                KeyCalls.put("put", Key.of(key), new byte[1], Precondition.NONE, calls.options(options)));
+        return calls.startBlocking(KeyCalls.put(
+                "put", Key.of(key), new byte[1], Precondition.NONE, CallOption.resolve(calls.defaults(), options)));
     }
 
     CompletableFuture<Optional<KeyValue>> get(String key) {
-        return calls.startBlocking(KeyCalls.get(Key.of(key), calls.options()));
+        return calls.startBlocking(KeyCalls.get(Key.of(key), calls.defaults()));
     }
 
     void advanceMillis(long millis) {

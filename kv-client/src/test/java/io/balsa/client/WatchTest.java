@@ -352,7 +352,7 @@ final class WatchTest {
                 .build());
         RecordingListener onTimer = new RecordingListener();
         CompletableFuture<Watch> first = client.calls
-                .startInternal(KeyCalls.get(Key.of("k"), client.calls.options()))
+                .startInternal(KeyCalls.get(Key.of("k"), client.calls.defaults()))
                 .thenApply(found -> client.watch(Watched.key("a"), heard));
         CompletableFuture<Watch> second = new CompletableFuture<>();
         client.parts.leases().schedule(Duration.ZERO, () -> second.complete(client.watch(Watched.key("a"), onTimer)));
