@@ -151,18 +151,20 @@ final class BarrierParty {
                     if (!limit.awaitUninterruptibly(response) && response.cancel(false)) {
                         throw new NotAppliedException("deadline", "no response within " + limit);
                     }
-                    return Calls.join(response);
+                    return calls.join(response);
                 }
             });
         } catch (BalsaException unconfirmed) {
             if (Problem.isDenial(unconfirmed.code()) || unconfirmed.code().equals("count_mismatch")) {
                 throw unconfirmed;
             }
-            throw new UnknownOutcomeException(
-                    timedOut ? "deadline" : failure.code(),
-                    failure.getMessage() + "; the other parties may still count this one: " + unconfirmed.getMessage(),
-                    unconfirmed.attempts(),
-                    failure);
+            throw calls.exceptions()
+                    .unknownOutcome(
+                            timedOut ? "deadline" : failure.code(),
+                            failure.getMessage() + "; the other parties may still count this one: "
+                                    + unconfirmed.getMessage(),
+                            unconfirmed.attempts(),
+                            failure);
         }
     }
 }

@@ -141,7 +141,7 @@ public final class CachedPrefix implements AutoCloseable {
     }
 
     private boolean fail(String code, String why) {
-        return ready.completeExceptionally(new NotAppliedException(code, "cached: failed: " + why, List.of(), null));
+        return ready.completeExceptionally(new NotAppliedException(code, "cached: failed: " + why));
     }
 
     /**

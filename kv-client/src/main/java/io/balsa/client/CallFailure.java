@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maybeApplied whether an attempt may have applied the write
  */
-record CallFailure(Operation<?> operation, List<Attempt> attempts, boolean maybeApplied) {
+record CallFailure(ExceptionFactory exceptions, Operation<?> operation, List<Attempt> attempts, boolean maybeApplied) {
     private static final String NOT_APPLIED = "not applied";
 
     BalsaException failure(String code, String why, @Nullable Throwable cause) {
         return maybeApplied
-                ? new UnknownOutcomeException(code, message("outcome unknown", why), attempts, cause)
-                : new NotAppliedException(code, message(notAppliedText(), why), attempts, cause);
+                ? exceptions.unknownOutcome(code, message("outcome unknown", why), attempts, cause)
+                : exceptions.notApplied(code, message(notAppliedText(), why), attempts, cause);
     }
 
     /**
@@ -30,27 +30,18 @@ record CallFailure(Operation<?> operation, List<Attempt> attempts, boolean maybe
      */
     BalsaException refusal(String code, Outcome.Refused refused, TokenSource credentials) {
         String why = refused.text();
-        Problem problem = refused.problem();
         if (code.equals(Problem.UNAUTHENTICATED)) {
             why = "not authenticated (the client sent " + credentials + "): " + why;
         }
         if (maybeApplied) {
             return failure(code, why, null);
         }
-        return switch (code) {
-            case "precondition_failed" ->
-                new PreconditionFailedException(
-                        message("the condition failed", why), attempts, problem.modRevision(), null);
-            case "fence_lost" -> new FenceLostException(message(NOT_APPLIED, why), attempts, null);
-            case "space_quota" ->
-                new SpaceQuotaException(message(NOT_APPLIED, why), attempts, problem.limit(), problem.actual(), null);
-            case "compacted" ->
-                new CompactedException(message(notAppliedText(), why), attempts, problem.oldest(), null);
-            case Problem.UNAUTHENTICATED ->
-                new UnauthenticatedException(message(notAppliedText(), why), attempts, null);
-            case Problem.FORBIDDEN -> new ForbiddenException(message(notAppliedText(), why), attempts, null);
-            default -> failure(code, why, null);
+        String outcome = switch (code) {
+            case "precondition_failed" -> "the condition failed";
+            case "fence_lost", "space_quota" -> NOT_APPLIED;
+            default -> notAppliedText();
         };
+        return exceptions.rejection(code, message(outcome, why), attempts, refused.problem());
     }
 
     private String notAppliedText() {

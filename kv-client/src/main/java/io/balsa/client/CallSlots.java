@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 /** Limits the application's calls in flight. Blocking calls get free slots in order of arrival. Thread-safe. */
 final class CallSlots implements AutoCloseable {
     private final int max;
+    private final ExceptionFactory exceptions;
     private final Semaphore free;
 
     /** Limits the incomplete futures. A result that waits for the callback executor thus delays no blocking call. */
@@ -17,7 +18,8 @@ final class CallSlots implements AutoCloseable {
 
     private volatile boolean closed;
 
-    CallSlots(int max) {
+    CallSlots(int max, ExceptionFactory exceptions) {
+        this.exceptions = exceptions;
         this.max = max;
         this.futures = new Semaphore(max);
         this.free = new Semaphore(Math.min(max, Integer.MAX_VALUE / 2), true); // close() must not overflow it.
@@ -68,8 +70,8 @@ final class CallSlots implements AutoCloseable {
                 operation, "client_busy", "the client has reached its limit of " + limit + " in flight (inFlightMax)");
     }
 
-    private static BalsaException notStarted(Operation<?> operation, String code, String why) {
-        return new CallFailure(operation, List.of(), false).failure(code, why, null);
+    private BalsaException notStarted(Operation<?> operation, String code, String why) {
+        return new CallFailure(exceptions, operation, List.of(), false).failure(code, why, null);
     }
 
     /** Fails the waiting calls, each of which wakes the next. Calls that find a free slot can still clean up. */

@@ -53,6 +53,7 @@ final class Calls {
     /** Times calls, leases and watches. It is {@link #timer}, except in tests. */
     private final Scheduler clock;
 
+    private final ExceptionFactory exceptions;
     private final Observers observers;
     private final Callbacks callbacks;
     private final CallSlots slots;
@@ -81,6 +82,7 @@ final class Calls {
             CallOptions defaults,
             int inFlightMax,
             boolean batching,
+            ExceptionFactory exceptions,
             Observers observers,
             Callbacks callbacks,
             TimerThread timer,
@@ -89,9 +91,10 @@ final class Calls {
         this.transport = credentials == TokenSource.NONE ? rawTransport : new TokenTransport(rawTransport, credentials);
         this.credentials = credentials;
         this.defaults = defaults;
+        this.exceptions = exceptions;
         this.observers = observers;
         this.callbacks = callbacks;
-        this.slots = new CallSlots(inFlightMax);
+        this.slots = new CallSlots(inFlightMax, exceptions);
         this.releaseSlot = slots::release;
         this.timer = timer;
         this.clock = clock;
@@ -117,7 +120,7 @@ final class Calls {
                 clock,
                 () -> !inFlight.stream().allMatch(Invocation::isPaced));
         StatusCheck statusCheck = new StatusCheck(endpoints, transport, clock, sender::together);
-        this.shared = new Invocation.Shared(leaderSearch, statusCheck, pacer, credentials, clock);
+        this.shared = new Invocation.Shared(leaderSearch, statusCheck, pacer, credentials, exceptions, clock);
         this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
         this.lifecycle = new Lifecycle(defaults.deadline());
     }
@@ -160,6 +163,10 @@ final class Calls {
 
     Scheduler clock() {
         return clock;
+    }
+
+    ExceptionFactory exceptions() {
+        return exceptions;
     }
 
     Observers observers() {
@@ -213,8 +220,7 @@ final class Calls {
     /** Streams a large response to {@code out}, blocks until it is complete, and returns its size in bytes. */
     long download(Call<?> call, OutputStream out) throws IOException, InterruptedException {
         checkMayBlock(call.operation().name());
-        return new Download(call.operation(), endpoints, transport, credentials, lifecycle, clock)
-                .to(out, call.options().deadline());
+        return new Download(call.operation(), this).to(out, call.options().deadline());
     }
 
     <T> CompletableFuture<T> start(Call<T> call) {
@@ -344,7 +350,7 @@ final class Calls {
     }
 
     /** Returns the result of a completed future, or throws its failure with the caller's stack. */
-    static <T> T join(CompletableFuture<T> result) {
+    <T> T join(CompletableFuture<T> result) {
         try {
             return FutureWaits.join(result);
         } catch (CompletionException failed) {
@@ -391,9 +397,9 @@ final class Calls {
         }
     }
 
-    private static RuntimeException inCallersThread(@Nullable Throwable failure) {
+    private RuntimeException inCallersThread(@Nullable Throwable failure) {
         return failure instanceof BalsaException known
-                ? known.inCallersThread()
+                ? exceptions.inCallersThread(known)
                 : new IllegalStateException("the call failed unexpectedly", failure);
     }
 

@@ -406,6 +406,7 @@ public final class ClientBuilder {
                 defaults,
                 inFlightMax,
                 batching,
+                new Exceptions(),
                 observing,
                 new Callbacks(callbackExecutor),
                 timer,

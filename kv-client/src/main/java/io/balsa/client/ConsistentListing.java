@@ -38,6 +38,7 @@ final class ConsistentListing {
     }
 
     private final ReadSeries reads;
+    private final ExceptionFactory exceptions;
     private final CallOptions options;
     /** A stale read could return an older state than the pages before it. */
     private final CallOptions linearizable;
@@ -57,6 +58,7 @@ final class ConsistentListing {
     ConsistentListing(
             Calls calls, ListQuery query, CallOptions options, @Nullable Collection<KeyValue> buffer, long bytesMax) {
         this.reads = new ReadSeries(calls);
+        this.exceptions = calls.exceptions();
         this.query = Objects.requireNonNull(query, "query is null");
         this.options = options;
         this.linearizable = options.withConsistency(Consistency.LINEARIZABLE);
@@ -176,8 +178,8 @@ final class ConsistentListing {
         }
     }
 
-    private static NotAppliedException tooBusy(String reason, @Nullable NotAppliedException cause) {
-        return new NotAppliedException(
+    private NotAppliedException tooBusy(String reason, @Nullable NotAppliedException cause) {
+        return exceptions.notApplied(
                 "listing_too_busy",
                 "list: failed to reach one revision: " + reason + (cause == null ? "" : " (" + cause.getMessage() + ")")
                         + REMEDY,

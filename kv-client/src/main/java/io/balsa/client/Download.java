@@ -37,6 +37,7 @@ final class Download {
     private final Endpoints endpoints;
     private final HttpTransport transport;
     private final TokenSource credentials;
+    private final ExceptionFactory exceptions;
     private final Lifecycle lifecycle;
     private final Scheduler clock;
     private final Attempts attempts = new Attempts();
@@ -45,19 +46,14 @@ final class Download {
     private final Backoff backoff = new Backoff();
     private final long beginNanos = System.nanoTime();
 
-    Download(
-            Operation<?> operation,
-            Endpoints endpoints,
-            HttpTransport transport,
-            TokenSource credentials,
-            Lifecycle lifecycle,
-            Scheduler clock) {
-        this.clock = clock;
+    Download(Operation<?> operation, Calls calls) {
         this.operation = operation;
-        this.endpoints = endpoints;
-        this.transport = transport;
-        this.credentials = credentials;
-        this.lifecycle = lifecycle;
+        this.endpoints = calls.endpoints();
+        this.transport = calls.transport();
+        this.credentials = calls.credentials();
+        this.exceptions = calls.exceptions();
+        this.lifecycle = calls.lifecycle();
+        this.clock = calls.clock();
     }
 
     /**
@@ -134,7 +130,7 @@ final class Download {
     }
 
     private CallFailure callFailure() {
-        return new CallFailure(operation, attempts.list(), false);
+        return new CallFailure(exceptions, operation, attempts.list(), false);
     }
 
     /** Returns the error text of a response, or throws if the error is a rejection that ends the download. */

@@ -76,6 +76,7 @@ final class Invocation<T> {
             StatusCheck statusCheck,
             RetryPacer pacer,
             TokenSource credentials,
+            ExceptionFactory exceptions,
             Scheduler timer) {}
 
     /**
@@ -808,6 +809,6 @@ final class Invocation<T> {
     }
 
     private synchronized CallFailure callFailure() {
-        return new CallFailure(operation, attempts.list(), fate.maybeApplied());
+        return new CallFailure(shared.exceptions, operation, attempts.list(), fate.maybeApplied());
     }
 }

@@ -2,7 +2,6 @@ package io.balsa.client;
 
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.StepChain;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -83,7 +82,7 @@ final class LeaseRequest<R, T> {
 
     private void recover() {
         String message = call.operation().name() + ": outcome unknown: the client failed internally";
-        result.completeExceptionally(new UnknownOutcomeException("no_answer", message, List.of(), null));
+        result.completeExceptionally(new UnknownOutcomeException("no_answer", message));
         RenewingLease kept = lease;
         if (kept != null && result.isCompletedExceptionally()) {
             discard.accept(kept);

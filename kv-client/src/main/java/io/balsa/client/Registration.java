@@ -7,7 +7,6 @@ import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
@@ -147,7 +146,7 @@ public final class Registration implements AutoCloseable {
             } else {
                 mayTakeOver = false;
                 String message = this + ": another writer has set the key at revision " + found.modRevision();
-                errors.retrying(new PreconditionFailedException(message, List.of(), found.modRevision(), null));
+                errors.retrying(new PreconditionFailedException(message, found.modRevision()));
             }
         }
     }

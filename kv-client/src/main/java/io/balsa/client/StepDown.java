@@ -18,11 +18,13 @@ final class StepDown {
             try {
                 return awaitSuccessor(waiter, lock, fence);
             } catch (BalsaException failure) {
-                throw new UnknownOutcomeException(
-                        failure.code(),
-                        name + ": the request is in force, but its result is unknown: " + failure.getMessage(),
-                        failure.attempts(),
-                        failure);
+                throw parts.calls()
+                        .exceptions()
+                        .unknownOutcome(
+                                failure.code(),
+                                name + ": the request is in force, but its result is unknown: " + failure.getMessage(),
+                                failure.attempts(),
+                                failure);
             }
         }
     }

@@ -109,7 +109,7 @@ final class Waiter implements AutoCloseable {
                 }
                 if (limit.isExpired()) {
                     String message = name + ": timed out after " + limit + ": " + failure.getMessage();
-                    throw new NotAppliedException("deadline", message, failure.attempts(), failure);
+                    throw calls.exceptions().notApplied("deadline", message, failure.attempts(), failure);
                 }
                 onRetry.accept(failure);
             }
@@ -129,7 +129,7 @@ final class Waiter implements AutoCloseable {
             Futures.discard(future);
             throw aborted;
         }
-        return Calls.join(future);
+        return calls.join(future);
     }
 
     /** Makes {@link #await} test its condition again. */
@@ -181,7 +181,7 @@ final class Waiter implements AutoCloseable {
         boolean inTime = await(() -> hasChanged.getAndSet(false) || denial != null || !entry.isAlive(), limit.left());
         NotAppliedException denied = denial;
         if (denied != null) {
-            throw denied.inCallersThread();
+            throw calls.exceptions().inCallersThread(denied);
         }
         return inTime;
     }

@@ -390,7 +390,7 @@ final class WatchSession implements Watch {
                 attempts.add(currentEndpoint, refused.text());
             }
             Operation<?> watch = Operation.read(toString(), RequestTarget.path(""), unused -> "");
-            throw new CallFailure(watch, attempts.list(), false)
+            throw new CallFailure(watches.exceptions, watch, attempts.list(), false)
                     .refusal(refused.problem().code(), refused, watches.credentials);
         }
         throw new IOException(Outcome.text(reply));

@@ -29,6 +29,7 @@ final class Watches implements AutoCloseable {
     final Endpoints endpoints;
     final HttpTransport transport;
     final TokenSource credentials;
+    final ExceptionFactory exceptions;
     final RetryPacer pacer;
     /** Runs the listeners. An idle watch occupies no thread. */
     final ExecutorService threads;
@@ -45,6 +46,7 @@ final class Watches implements AutoCloseable {
         this.endpoints = calls.endpoints();
         this.transport = calls.transport();
         this.credentials = calls.credentials();
+        this.exceptions = calls.exceptions();
         this.pacer = calls.pacer();
         this.timer = calls.clock();
         this.threads = threads;
@@ -77,7 +79,7 @@ final class Watches implements AutoCloseable {
             throw waitFailed;
         }
         if (started.handle((inTime, failure) -> failure).getNow(null) instanceof BalsaException notStarted) {
-            throw notStarted.inCallersThread();
+            throw exceptions.inCallersThread(notStarted);
         }
         return watch;
     }

@@ -19,6 +19,7 @@ public final class ClientInternals {
                 new StatusCheck(endpoints, transport, clock, Runnable::run),
                 new RetryPacer(clock),
                 TokenSource.NONE,
+                new Exceptions(),
                 clock);
     }
 

@@ -243,7 +243,8 @@ final class DeadlineTest {
                         .inFlightMax(1)
                         .build()) {
             var first = client.putAsync("a", "v");
-            var failure = catchThrowableOfType(NotAppliedException.class, () -> Calls.join(client.putAsync("b", "v")));
+            var failure =
+                    catchThrowableOfType(NotAppliedException.class, () -> client.calls.join(client.putAsync("b", "v")));
             assertThat(failure.code()).isEqualTo("client_busy");
             assertThat(failure).hasMessageContaining("1 call").hasMessageContaining("inFlightMax");
             Socket cancelled = awaitRequest(hole);

@@ -45,6 +45,7 @@ final class ScriptedCalls implements AutoCloseable {
                 defaults,
                 10_000,
                 true,
+                new Exceptions(),
                 Observers.NONE,
                 new Callbacks(Runnable::run),
                 new TimerThread(),
