@@ -1218,7 +1218,9 @@ public final class BalsaClient implements AutoCloseable {
      */
     public DistributedLock lock(String name) {
         return new DistributedLock(
-                parts, Key.of(Objects.requireNonNull(name, "name is null")).toString());
+                parts,
+                new LockSpec(
+                        Key.of(Objects.requireNonNull(name, "name is null")).toString()));
     }
 
     /**
@@ -1276,7 +1278,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return the lock
      */
     public DistributedReadWriteLock readWriteLock(String name) {
-        return new DistributedReadWriteLock(parts, name);
+        return new DistributedReadWriteLock(new ReadWriteQueue(parts, name));
     }
 
     /**
@@ -1288,7 +1290,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws IllegalArgumentException if the number of permits is less than 1
      */
     public Semaphore semaphore(String name, int permits) {
-        return new Semaphore(parts, name, permits);
+        return new Semaphore(new SemaphoreQueue(parts, name, permits, Leases.DEFAULT_TTL));
     }
 
     /**
@@ -1313,7 +1315,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the client is closed
      */
     public Registration register(String key, String value) {
-        return register(key, value, DistributedLock.TTL);
+        return register(key, value, Leases.DEFAULT_TTL);
     }
 
     /**
@@ -1327,8 +1329,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the client is closed
      */
     public Registration register(String key, String value, Duration ttl) {
-        return new Registration(
-                parts, Key.of(key), Utf8.encode(Objects.requireNonNull(value, "value is null"), "value"), ttl);
+        return new Registration(new RegisteredKey(parts, Key.of(key), utf8(value), ttl));
     }
 
     /**

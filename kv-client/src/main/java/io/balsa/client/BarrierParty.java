@@ -55,7 +55,7 @@ final class BarrierParty {
             return true;
         }
         parties.checkCount(parties.list(waiter));
-        try (RenewingLease lease = waiter.lease(DistributedLock.TTL)) {
+        try (RenewingLease lease = waiter.lease(Leases.DEFAULT_TTL)) {
             try {
                 return joinAndWait(lease) || withdraw(lease, waiter::call);
             } catch (BalsaException failure) {

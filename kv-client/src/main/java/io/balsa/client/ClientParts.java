@@ -13,6 +13,7 @@ final class ClientParts implements AutoCloseable {
     private final Supervisor supervisor;
     private final Watches watches;
     private final Leases leases;
+    private final Locks locks;
 
     ClientParts(Calls calls) {
         this.calls = calls;
@@ -20,6 +21,7 @@ final class ClientParts implements AutoCloseable {
         this.supervisor = new Supervisor(calls.clock(), threads);
         this.watches = new Watches(calls, threads, supervisor);
         this.leases = new Leases(calls, calls.clock(), threads, calls.observers(), supervisor);
+        this.locks = new Locks(calls, leases);
         Endpoints endpoints = calls.endpoints();
         endpoints.onLeftBehind(watches::leave);
         endpoints.onOtherCluster(
@@ -42,6 +44,10 @@ final class ClientParts implements AutoCloseable {
 
     Leases leases() {
         return leases;
+    }
+
+    Locks locks() {
+        return locks;
     }
 
     @Override

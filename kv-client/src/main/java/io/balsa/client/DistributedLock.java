@@ -1,9 +1,6 @@
 package io.balsa.client;
 
-import io.balsa.client.internal.call.Futures;
-import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.support.OneLine;
-import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;
 import java.util.Objects;
@@ -25,24 +22,12 @@ import java.util.function.Consumer;
  * behavior during pauses and network partitions.
  */
 public final class DistributedLock {
-    static final Duration TTL = Duration.ofSeconds(15);
-
     private final ClientParts parts;
-    private final Calls calls;
-    private final String name;
-    private final Duration ttl;
-    private final String value;
+    private final LockSpec lock;
 
-    DistributedLock(ClientParts parts, String name) {
-        this(parts, name, TTL, "");
-    }
-
-    private DistributedLock(ClientParts parts, String name, Duration ttl, String value) {
+    DistributedLock(ClientParts parts, LockSpec lock) {
         this.parts = parts;
-        this.calls = parts.calls();
-        this.name = name;
-        this.ttl = ttl;
-        this.value = value;
+        this.lock = lock;
     }
 
     /**
@@ -53,8 +38,7 @@ public final class DistributedLock {
      * @throws IllegalArgumentException if the TTL is out of range
      */
     public DistributedLock ttl(Duration newTtl) {
-        String unused = Lifetime.text(newTtl);
-        return new DistributedLock(parts, name, newTtl, value);
+        return new DistributedLock(parts, lock.withTtl(newTtl));
     }
 
     /**
@@ -65,20 +49,12 @@ public final class DistributedLock {
      */
     public DistributedLock value(String newValue) {
         byte[] unused = Utf8.encode(Objects.requireNonNull(newValue, "value is null"), "value");
-        return new DistributedLock(parts, name, ttl, newValue);
+        return new DistributedLock(parts, lock.withValue(newValue));
     }
 
     /** {@return the lock name} */
     public String name() {
-        return name;
-    }
-
-    Duration ttl() {
-        return ttl;
-    }
-
-    String value() {
-        return value;
+        return lock.name();
     }
 
     /**
@@ -92,7 +68,7 @@ public final class DistributedLock {
      * @throws IllegalArgumentException if the wait is negative
      */
     public Held acquire(Duration wait) {
-        return calls.await("lock " + OneLine.of(name), () -> acquireAsync(wait));
+        return parts.calls().await("lock " + OneLine.of(lock.name()), () -> acquireAsync(wait));
     }
 
     /**
@@ -106,12 +82,7 @@ public final class DistributedLock {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("wait must not be negative; got " + wait);
         }
-        return new LockAcquisition(this, parts, wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED).start();
-    }
-
-    /** Acquires the lock for an election, without a timeout. */
-    CompletableFuture<Held> lead(LockAcquisition.Progress progress) {
-        return new LockAcquisition(this, parts, TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, progress).start();
+        return parts.locks().acquire(lock, wait);
     }
 
     /**
@@ -123,7 +94,7 @@ public final class DistributedLock {
      *     servers can be reached
      */
     public Optional<Held> tryAcquire() {
-        return parts.leases().tryAcquire(this);
+        return parts.locks().tryAcquire(lock);
     }
 
     /**
@@ -134,7 +105,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the request fails
      */
     public Optional<Holder> holder(CallOption... options) {
-        return readIfHeld(LockCalls.holder(name, resolve(options)));
+        return parts.locks().holder(lock.name(), resolve(options));
     }
 
     /**
@@ -144,7 +115,7 @@ public final class DistributedLock {
      * @return a future that completes with the holder, or empty if the lock is free
      */
     public CompletableFuture<Optional<Holder>> holderAsync(CallOption... options) {
-        return emptyIfFree(calls.start(LockCalls.holder(name, resolve(options))));
+        return Locks.emptyIfFree(parts.calls().start(LockCalls.holder(lock.name(), resolve(options))));
     }
 
     /**
@@ -155,7 +126,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the request fails
      */
     public Optional<LockInfo> info(CallOption... options) {
-        return readIfHeld(LockCalls.info(name, resolve(options)));
+        return parts.locks().info(lock.name(), resolve(options));
     }
 
     /**
@@ -171,32 +142,7 @@ public final class DistributedLock {
      * @throws IllegalArgumentException if the wait is negative
      */
     public Optional<Holder> requestStepDown(long fence, Duration wait) {
-        return StepDown.request(parts, this, fence, wait);
-    }
-
-    /** Reads the holder on behalf of a blocking method. */
-    Optional<Holder> holder(Waiter waiter) {
-        return waiter.retry(
-                () -> LockCalls.holder(name, waiter.linearizable()), call -> emptyIfFree(calls.startBlocking(call)));
-    }
-
-    private <T> Optional<T> readIfHeld(Call<T> read) {
-        try {
-            return Optional.of(calls.await(read));
-        } catch (NotAppliedException refused) {
-            return emptyIfNotHeld(refused);
-        }
-    }
-
-    private static CompletableFuture<Optional<Holder>> emptyIfFree(CompletableFuture<Holder> read) {
-        return Futures.map(read, Optional::of, DistributedLock::emptyIfNotHeld);
-    }
-
-    private static <T> Optional<T> emptyIfNotHeld(RuntimeException failure) {
-        if (failure instanceof NotAppliedException refused && refused.code().equals("not_held")) {
-            return Optional.empty();
-        }
-        throw failure;
+        return StepDown.request(parts, lock.name(), fence, wait);
     }
 
     /**
@@ -208,7 +154,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the client is closed
      */
     public Watch onChange(Consumer<Optional<Holder>> listener) {
-        return HolderWatch.open(this, parts.watches(), listener);
+        return HolderWatch.open(parts, lock.name(), listener);
     }
 
     /**
@@ -219,7 +165,7 @@ public final class DistributedLock {
      * @throws NotAppliedException if the client is closed
      */
     public LeaderElection elect(Leadership work) {
-        return new LeaderElection(this, parts.leases(), null, work);
+        return new LeaderElection(this, new Campaign(parts, lock, null, work));
     }
 
     /**
@@ -231,16 +177,22 @@ public final class DistributedLock {
      * @throws NotAppliedException if the client is closed
      */
     public LeaderElection elect(HealthCheck check, Leadership work) {
-        return new LeaderElection(this, parts.leases(), Objects.requireNonNull(check, "check is null"), work);
+        return new LeaderElection(
+                this,
+                new Campaign(
+                        parts,
+                        lock,
+                        Objects.requireNonNull(check, "check is null").settings(),
+                        work));
     }
 
     /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
-        return "lock " + name;
+        return lock.toString();
     }
 
     private CallOptions resolve(CallOption... options) {
-        return CallOption.resolve(calls.defaults(), options);
+        return CallOption.resolve(parts.calls().defaults(), options);
     }
 }

@@ -27,10 +27,10 @@ public final class HealthCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int FAILURE_THRESHOLD = 3;
 
-    final Callable<Boolean> probe;
-    final Duration interval;
-    final Duration timeout;
-    final int failureThreshold;
+    private final Callable<Boolean> probe;
+    private final Duration interval;
+    private final Duration timeout;
+    private final int failureThreshold;
 
     private HealthCheck(Callable<Boolean> probe, Duration interval, Duration timeout, int failureThreshold) {
         this.probe = probe;
@@ -91,5 +91,9 @@ public final class HealthCheck {
             throw new IllegalArgumentException("the check's " + name + " must be positive; got " + time);
         }
         return TimeLimit.min(time, TimeLimit.FOREVER);
+    }
+
+    HealthMonitor.Settings settings() {
+        return new HealthMonitor.Settings(probe, interval, timeout, failureThreshold);
     }
 }

@@ -3,7 +3,9 @@ package io.balsa.client;
 import io.balsa.client.internal.support.CheckFailedException;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OneLine;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -22,7 +24,10 @@ final class HealthMonitor implements AutoCloseable {
         }
     }
 
-    private final HealthCheck check;
+    /** The values of a {@code HealthCheck}. */
+    record Settings(Callable<Boolean> probe, Duration interval, Duration timeout, int failureThreshold) {}
+
+    private final Settings check;
     private final Runnable healthy;
     private final Consumer<Failure> unhealthy;
     private final ThreadPoolExecutor prober;
@@ -33,7 +38,7 @@ final class HealthMonitor implements AutoCloseable {
     private int toleratedFailures;
 
     /** Creates a monitor that calls one of the two listeners after each probe, except after a tolerated failure. */
-    HealthMonitor(HealthCheck check, DaemonThreads threads, Runnable healthy, Consumer<Failure> unhealthy) {
+    HealthMonitor(Settings check, DaemonThreads threads, Runnable healthy, Consumer<Failure> unhealthy) {
         this.check = check;
         this.healthy = healthy;
         this.unhealthy = unhealthy;

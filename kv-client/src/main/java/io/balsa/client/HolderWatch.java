@@ -8,24 +8,28 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the holder of a lock whenever a watch reports a possible change. Listener calls never overlap. */
 final class HolderWatch implements WatchSession.ClusterListener {
-    /** Used to read the holder, because a stale read could return the previous one. */
-    private static final CallOption LINEARIZABLE = CallOption.consistency(Consistency.LINEARIZABLE);
 
-    private final DistributedLock lock;
+    private final Locks locks;
+    private final String lock;
+    /** A stale read could return the previous holder. */
+    private final CallOptions linearizable;
+
     private final Consumer<Optional<Holder>> listener;
     /** The fencing token that was last reported (0 for a free lock), or null before the first report. */
     private volatile @Nullable Long reportedFence;
     /** Completes with the watch that calls this listener, so that the listener can close it. */
     private final CompletableFuture<Watch> ownWatch = new CompletableFuture<>();
 
-    private HolderWatch(DistributedLock lock, Consumer<Optional<Holder>> listener) {
+    private HolderWatch(ClientParts parts, String lock, Consumer<Optional<Holder>> listener) {
+        this.locks = parts.locks();
         this.lock = lock;
+        this.linearizable = parts.calls().defaults().withConsistency(Consistency.LINEARIZABLE);
         this.listener = Objects.requireNonNull(listener, "listener is null");
     }
 
-    static Watch open(DistributedLock lock, Watches watches, Consumer<Optional<Holder>> listener) {
-        HolderWatch holderWatch = new HolderWatch(lock, listener);
-        Watch watch = watches.open(Watched.lock(lock.name()), holderWatch, () -> {});
+    static Watch open(ClientParts parts, String lock, Consumer<Optional<Holder>> listener) {
+        HolderWatch holderWatch = new HolderWatch(parts, lock, listener);
+        Watch watch = parts.watches().open(Watched.lock(lock), holderWatch, () -> {});
         holderWatch.ownWatch.complete(watch);
         return watch;
     }
@@ -33,7 +37,7 @@ final class HolderWatch implements WatchSession.ClusterListener {
     private void readHolder() {
         Optional<Holder> holder;
         try {
-            holder = lock.holder(LINEARIZABLE); // If this throws, the watch retries the listener call.
+            holder = locks.holder(lock, linearizable); // If this throws, the watch retries the listener call.
         } catch (UnauthenticatedException | ForbiddenException denied) {
             refused(denied);
             var unused = ownWatch.thenAccept(Watch::close);

@@ -9,7 +9,6 @@ import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +19,9 @@ import java.util.function.Function;
 
 /** Grants and tracks the leases that a client renews. Thread-safe. */
 final class Leases implements AutoCloseable {
+    /** The TTL of locks, permits and registrations, unless the application sets one. */
+    static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+
     /** Up to this many leases can take turns on one connection. */
     private static final int FEW_LEASES = 8;
 
@@ -106,60 +108,6 @@ final class Leases implements AutoCloseable {
     private <T> LeaseRequest<LeaseCalls.Granted, T> request(
             Call<LeaseCalls.Granted> call, Function<RenewingLease, T> wrap, Consumer<RenewingLease> unwanted) {
         return new LeaseRequest<>(this, call, Function.identity(), wrap, unwanted);
-    }
-
-    /** Acquires the lock if it is free, and returns empty otherwise. */
-    Optional<Held> tryAcquire(DistributedLock lock) {
-        // The first response after an outage can precede this client's own release, which it has only just woken.
-        boolean mayBeEarly = releases.isDelayed(lock.name());
-        Optional<Held> held = tryAcquireOnce(lock);
-        return held.isEmpty() && mayBeEarly ? tryAcquireOnce(lock) : held;
-    }
-
-    private Optional<Held> tryAcquireOnce(DistributedLock lock) {
-        String name = lock.name();
-        String operation = "lock " + OneLine.of(name);
-        calls.await(operation, () -> releases.pending(name));
-        Call<LockCalls.LockResponse> call = lockRequest(lock, false, newIdempotentOptions());
-        Function<RenewingLease, Held> hold =
-                lease -> new HeldLock(name, observed(LeaseLoss.Kind.LOCK, name, lease.forLock(name)));
-        Cluster cluster = calls.cluster();
-        Function<Call<LockCalls.LockResponse>, CompletableFuture<LockCalls.LockResponse>> send = request -> {
-            CompletableFuture<LockCalls.LockResponse> response = calls.startBlocking(request);
-            var unused = response.whenComplete((acquired, failure) -> {
-                if (failure instanceof UnknownOutcomeException) {
-                    releases.undo(name, call, cluster, lock.ttl());
-                }
-            });
-            return response;
-        };
-        try {
-            return Optional.of(calls.<Held>await(
-                    operation,
-                    () -> new LeaseRequest<>(this, call, LockCalls.LockResponse::lease, hold, Lease::close)
-                            .start(send)));
-        } catch (NotAppliedException refused) {
-            if (refused.code().equals("lock_held")) {
-                return Optional.empty();
-            }
-            throw refused;
-        }
-    }
-
-    Call<LockCalls.LockResponse> lockRequest(DistributedLock lock, boolean queues, CallOptions options) {
-        Cluster cluster = calls.cluster();
-        return LockCalls.acquire(
-                lock.name(),
-                lock.ttl(),
-                lock.value(),
-                queues,
-                options,
-                lease -> releases.release(lease.id(), cluster, lease.ttl(), null, null));
-    }
-
-    /** Returns options with a new idempotency key, to share between all retries of one operation. */
-    CallOptions newIdempotentOptions() {
-        return calls.defaults().withIdempotencyKey();
     }
 
     /**

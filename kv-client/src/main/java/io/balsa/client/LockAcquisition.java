@@ -37,7 +37,7 @@ final class LockAcquisition {
         default void retrying(BalsaException error) {}
     }
 
-    private final DistributedLock lock;
+    private final LockSpec lock;
     private final Calls calls;
     private final Leases leases;
     private final TimeLimit limit;
@@ -79,15 +79,15 @@ final class LockAcquisition {
     private String lastError = "";
 
     /** {@code kind} tells observers whether a loss concerns a lock or a leadership. */
-    LockAcquisition(DistributedLock lock, ClientParts parts, Duration wait, LeaseLoss.Kind kind, Progress progress) {
+    LockAcquisition(LockSpec lock, Calls calls, Leases leases, Duration wait, LeaseLoss.Kind kind, Progress progress) {
         this.lock = lock;
-        this.calls = parts.calls();
-        this.leases = parts.leases();
+        this.calls = calls;
+        this.leases = leases;
         this.job = leases.newJob();
         this.limit = leases.limit(wait);
         this.kind = kind;
         this.progress = progress;
-        this.options = leases.newIdempotentOptions();
+        this.options = calls.defaults().withIdempotencyKey();
         this.requestedAtNanos = leases.nowNanos();
         this.steps = new StepChain(leases.supervisor(), this::recover);
     }
@@ -178,8 +178,9 @@ final class LockAcquisition {
         // Wait at most half of the TTL, because a lease that arrived later would be close to expiry.
         Duration inTime = lock.ttl().dividedBy(2);
         Duration deadline = options.deadline().compareTo(inTime) > 0 ? inTime : options.deadline();
-        Call<LockCalls.LockResponse> request = leases.lockRequest(lock, true, options.withDeadline(deadline));
         Cluster target = calls.cluster();
+        Call<LockCalls.LockResponse> request =
+                lock.request(true, options.withDeadline(deadline), target, leases.releases());
         CompletableFuture<LockCalls.LockResponse> response =
                 calls.startInternal(request.pacedInBackoff(job).reportingCluster(cluster -> grantor = cluster));
         leases.lifecycle().track(response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
@@ -237,7 +238,7 @@ final class LockAcquisition {
     /** Requests a new queue entry after the previous one was lost, or came too early. */
     private void replaceEntry() {
         leaveQueue();
-        options = leases.newIdempotentOptions();
+        options = calls.defaults().withIdempotencyKey();
         queueEntry = null;
         unusedLock = null;
         begin();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The steps by which a semaphore or a read-write lock grants permits in order. A caller queues for {@code lock}, and
  * holds it only until it has stored its permit as a key with a separate lease.
  */
-record PermitQueue(ClientParts parts, DistributedLock lock, Participants permits) {
+record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
     private static final Duration POLL_MIN = Duration.ofMillis(250);
     private static final Duration POLL_MAX = Duration.ofSeconds(2);
 
@@ -78,7 +78,7 @@ record PermitQueue(ClientParts parts, DistributedLock lock, Participants permits
     }
 
     Optional<Holder> head(Waiter waiter) {
-        return lock.holder(waiter);
+        return waiter.holder(lock.name());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.support.Backoff;
+import io.balsa.client.internal.support.LoggerNames;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -11,7 +12,7 @@ import java.util.logging.Logger;
 
 /** Retries a watch listener that throws, so that it misses no event. */
 final class RetryingListener implements WatchListener, AutoCloseable {
-    private static final Logger LOG = Logger.getLogger(BalsaClient.class.getName());
+    private static final Logger LOG = Logger.getLogger(LoggerNames.CLIENT);
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
     private final Watched what;

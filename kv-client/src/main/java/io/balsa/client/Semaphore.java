@@ -1,12 +1,6 @@
 package io.balsa.client;
 
-import io.balsa.client.internal.call.Futures;
-import io.balsa.client.internal.support.OneLine;
-import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A distributed semaphore, which limits how many clients hold a permit at the same time. This class is immutable and
@@ -17,27 +11,10 @@ import org.jspecify.annotations.Nullable;
  * that has expired: see {@link Permit#key}.
  */
 public final class Semaphore {
+    private final SemaphoreQueue queue;
 
-    private final ClientParts parts;
-    private final String name;
-    private final DistributedLock queueLock;
-    private final Participants permits;
-    private final PermitQueue queue;
-
-    Semaphore(ClientParts parts, String name, int permits) {
-        this(parts, name, permits, DistributedLock.TTL);
-    }
-
-    private Semaphore(ClientParts parts, String name, int permits, Duration ttl) {
-        if (permits < 1) {
-            throw new IllegalArgumentException("a semaphore must have at least one permit; got " + permits);
-        }
-        this.parts = parts;
-        this.name = Objects.requireNonNull(name, "name is null");
-        String path = Key.of("semaphores/" + name).toString();
-        this.queueLock = new DistributedLock(parts, path).ttl(ttl);
-        this.permits = new Participants(toString(), path + "/", permits, "permits");
-        this.queue = new PermitQueue(parts, queueLock, this.permits);
+    Semaphore(SemaphoreQueue queue) {
+        this.queue = queue;
     }
 
     /**
@@ -48,7 +25,7 @@ public final class Semaphore {
      * @throws IllegalArgumentException if the TTL is out of range
      */
     public Semaphore ttl(Duration newTtl) {
-        return new Semaphore(parts, name, permits.count(), newTtl);
+        return new Semaphore(queue.withTtl(newTtl));
     }
 
     /**
@@ -62,46 +39,12 @@ public final class Semaphore {
      *     the servers were unavailable, {@code interrupted} or {@code closed}
      */
     public Permit acquire(Duration wait) {
-        return queue.acquire(wait, this::queueOnce);
-    }
-
-    /**
-     * Joins the queue and returns a permit once one is free. Returns null if a lease was lost; the caller must rejoin.
-     */
-    private @Nullable Permit queueOnce(Waiter waiter) {
-        if (permits.areComplete(waiter) && waiter.limit().isExpired()) {
-            throw exhausted(waiter);
-        }
-        CompletableFuture<Held> queued = queueLock.acquireAsync(TimeLimit.FOREVER);
-        try {
-            Held first = queue.awaitHead(waiter, queued, head -> {
-                if (permits.areComplete(waiter)) {
-                    throw exhausted(waiter);
-                }
-            });
-            waiter.wakeOn(first.lost());
-            while (first.isAlive()) {
-                if (!permits.areComplete(waiter)) {
-                    return queue.take(waiter, first, queue.lease(waiter));
-                }
-                if (!waiter.awaitChange(permits.prefix(), first)) {
-                    throw exhausted(waiter);
-                }
-            }
-            return null;
-        } finally {
-            Futures.discard(queued);
-        }
-    }
-
-    private NotAppliedException exhausted(Waiter waiter) {
-        return new NotAppliedException(
-                "lock_held", this + ": all " + permits.count() + " permits were in use for " + waiter.limit());
+        return queue.acquire(wait);
     }
 
     /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
-        return "semaphore " + OneLine.of(name);
+        return queue.toString();
     }
 }

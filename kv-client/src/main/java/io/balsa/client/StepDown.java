@@ -10,11 +10,12 @@ final class StepDown {
 
     private StepDown() {}
 
-    static Optional<Holder> request(ClientParts parts, DistributedLock lock, long fence, Duration wait) {
-        String name = "step down " + OneLine.of(lock.name());
+    static Optional<Holder> request(ClientParts parts, String lock, long fence, Duration wait) {
+        String name = "step down " + OneLine.of(lock);
         try (Waiter waiter = new Waiter(parts, name, wait)) {
             parts.calls()
-                    .await(LockCalls.stepDown(lock.name(), fence, parts.leases().newIdempotentOptions()));
+                    .await(LockCalls.stepDown(
+                            lock, fence, parts.calls().defaults().withIdempotencyKey()));
             try {
                 return awaitSuccessor(waiter, lock, fence);
             } catch (BalsaException failure) {
@@ -29,9 +30,9 @@ final class StepDown {
         }
     }
 
-    private static Optional<Holder> awaitSuccessor(Waiter waiter, DistributedLock lock, long fence) {
+    private static Optional<Holder> awaitSuccessor(Waiter waiter, String lock, long fence) {
         while (true) {
-            Optional<Holder> holder = lock.holder(waiter);
+            Optional<Holder> holder = waiter.holder(lock);
             if (holder.isEmpty() || holder.get().fence() != fence) {
                 return holder;
             }

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.LoggerNames;
 import io.balsa.client.internal.support.OneLine;
 import java.util.List;
 import java.util.logging.Logger;
@@ -59,7 +60,7 @@ public final class UndecodableException extends NotAppliedException {
     void logOnce(String consequence) {
         if (!isLogged) {
             isLogged = true;
-            Logger.getLogger(BalsaClient.class.getName()).warning(consequence + ": " + getMessage());
+            Logger.getLogger(LoggerNames.CLIENT).warning(consequence + ": " + getMessage());
         }
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +67,12 @@ final class Waiter implements AutoCloseable {
     /** Runs a call, retrying transient failures. A write keeps its idempotency key, whereas its write ID would change. */
     <T> T call(Call<T> call) {
         return retry(() -> call.usingSession(false), calls::startBlocking);
+    }
+
+    /** Reads the holder of a lock, which is empty if the lock is free. */
+    Optional<Holder> holder(String lock) {
+        return retry(
+                () -> LockCalls.holder(lock, linearizable()), call -> Locks.emptyIfFree(calls.startBlocking(call)));
     }
 
     /** Grants a lease, which the caller must close. */

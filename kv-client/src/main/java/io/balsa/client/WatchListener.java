@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.support.LoggerNames;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -43,7 +44,7 @@ public interface WatchListener {
      * @param revision the last revision that was completely delivered, or 0 if none was
      */
     default void reset(long revision) {
-        Logger.getLogger(BalsaClient.class.getName())
+        Logger.getLogger(LoggerNames.CLIENT)
                 .warning("a watch may have missed changes "
                         + (revision == 0 ? "while it was starting" : "after revision " + revision)
                         + "; override the listener's reset method to discard its state,"
@@ -76,7 +77,7 @@ public interface WatchListener {
      */
     default void refused(NotAppliedException reason) {
         boolean isGap = reason.code().equals(NetChanges.CHANGES_MISSED);
-        Logger.getLogger(BalsaClient.class.getName())
+        Logger.getLogger(LoggerNames.CLIENT)
                 .log(
                         Level.WARNING,
                         isGap ? "a watch stopped: {0}" : "a watch stopped because the servers rejected it: {0}",

@@ -12,6 +12,7 @@ import io.balsa.client.internal.protocol.WatchEvent;
 import io.balsa.client.internal.routing.Attempts;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
+import io.balsa.client.internal.support.LoggerNames;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.StepChain;
 import io.balsa.client.internal.support.TimeLimit;
@@ -318,7 +319,7 @@ final class WatchSession implements Watch {
             if (mustStartInTime() && !started.isDone()) {
                 stopWaiting("tls_failed", why);
             } else if (tlsListener == null || !tlsListener.tlsFailed(why)) {
-                Logger.getLogger(BalsaClient.class.getName())
+                Logger.getLogger(LoggerNames.CLIENT)
                         .warning("the " + this + " cannot connect (tls_failed); retrying: " + why);
             }
         }

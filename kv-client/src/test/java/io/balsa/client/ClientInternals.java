@@ -35,4 +35,8 @@ public final class ClientInternals {
     public static int requestsInFlight(BalsaClient client) {
         return client.parts.watches().transport.inFlight();
     }
+
+    static BalsaClient client(ClientParts parts) {
+        return new BalsaClient(parts);
+    }
 }

@@ -44,8 +44,12 @@ final class WaiterOutageTest {
         client.close();
     }
 
+    private LockSpec spec() {
+        return new LockSpec("job").withTtl(Duration.ofMillis(ttlMillis));
+    }
+
     private DistributedLock lock() {
-        return new DistributedLock(client.parts, "job").ttl(Duration.ofMillis(ttlMillis));
+        return ClientInternals.client(client.parts).lock("job").ttl(Duration.ofMillis(ttlMillis));
     }
 
     private Response granted(int status, String field) {
@@ -54,7 +58,7 @@ final class WaiterOutageTest {
     }
 
     private CompletableFuture<Held> queue(LockAcquisition.Progress progress) {
-        CompletableFuture<Held> held = lock().lead(progress);
+        CompletableFuture<Held> held = client.parts.locks().acquireLeadership(spec(), progress);
         client.next("/v1/locks").respond(granted(202, "lease"));
         return held;
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class BackgroundLog {
-    private static final Logger LOG = Logger.getLogger("io.balsa.client.BalsaClient");
+    private static final Logger LOG = Logger.getLogger(LoggerNames.CLIENT);
     private static final int CAPACITY = 256;
     private static final Duration WRITE_WAIT = Duration.ofMillis(100);
     private static final Duration FLUSH_WAIT = Duration.ofSeconds(2);

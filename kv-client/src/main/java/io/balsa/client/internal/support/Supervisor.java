@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Supervisor implements AutoCloseable {
     public static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final Logger LOG = Logger.getLogger("io.balsa.client.BalsaClient");
+    private static final Logger LOG = Logger.getLogger(LoggerNames.CLIENT);
     private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**

@@ -1,0 +1,10 @@
+package io.balsa.client.internal.support;
+
+/** The names of the client's loggers. Applications configure them, so they are those of public classes. */
+public final class LoggerNames {
+    public static final String CLIENT = "io.balsa.client.BalsaClient";
+    public static final String ELECTION = "io.balsa.client.LeaderElection";
+    public static final String REGISTRATION = "io.balsa.client.Registration";
+
+    private LoggerNames() {}
+}
