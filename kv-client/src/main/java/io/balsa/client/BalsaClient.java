@@ -749,7 +749,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public TxnResult commit(Txn txn, CallOption... options) {
-        return calls.await(TxnCalls.commit(txn, resolve(options)));
+        return calls.await(commitCall(txn, options));
     }
 
     /**
@@ -760,7 +760,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the results of the executed branch
      */
     public CompletableFuture<TxnResult> commitAsync(Txn txn, CallOption... options) {
-        return calls.start(TxnCalls.commit(txn, resolve(options)));
+        return calls.start(commitCall(txn, options));
     }
 
     /**
@@ -1636,6 +1636,11 @@ public final class BalsaClient implements AutoCloseable {
 
     private Call<Boolean> deleteCall(String verb, Key key, Precondition condition, CallOption... given) {
         return KeyCalls.delete(verb, key, condition, resolve(given));
+    }
+
+    private Call<TxnResult> commitCall(Txn txn, CallOption... given) {
+        CallOptions options = resolve(given);
+        return TxnCalls.commit(Objects.requireNonNull(txn, "txn is null").request, TxnResult::new, options);
     }
 
     private static Key prefix(String prefix) {

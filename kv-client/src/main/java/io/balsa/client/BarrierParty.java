@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
@@ -105,14 +106,17 @@ final class BarrierParty {
         }
         // Require this party's own key too, so that a delayed transaction cannot open the barrier after this party has
         // left it.
-        List<TxnCondition> all = new ArrayList<>(List.of(Txn.absent(open), Txn.present(own)));
-        present.forEach(party -> all.add(Txn.present(party.key())));
+        List<TxnComparison> all =
+                new ArrayList<>(List.of(TxnComparison.exists(open, false), TxnComparison.exists(own, true)));
+        present.forEach(party -> all.add(TxnComparison.exists(party.key(), true)));
         RenewingLease lease = waiter.lease(OPEN_TTL);
         lease.stopRenewing();
         openingLease = lease;
-        Txn txn = Txn.when(all.toArray(TxnCondition[]::new)).then(Txn.put(open, parties.value(), lease.id()));
-        boolean opened = waiter.call(TxnCalls.commit(txn, calls.defaults()).onlyIn(lease.grantor()))
-                .succeeded();
+        TxnRequest txn =
+                new TxnRequest(all, List.of(TxnStep.put(open, parties.value(), Lifetime.of(lease.id()))), List.of());
+        TxnResponse.Factory<Boolean> hasSucceeded = (succeeded, revision, operations, results) -> succeeded;
+        boolean opened =
+                waiter.call(TxnCalls.commit(txn, hasSucceeded, calls.defaults()).onlyIn(lease.grantor()));
         openingLease = null;
         if (!opened) {
             lease.close(); // Another party has opened the barrier or withdrawn.

@@ -19,6 +19,7 @@ final class ConsistentListing {
     /** Each of three servers behind a load balancer can fail one attempt before it enlarges its buffer. */
     static final int ATTEMPTS_MAX = 4;
 
+    private static final int PAGE_SIZE_DEFAULT = ListQuery.all().pageSize();
     private static final int PAGE_SIZE_MAX = 1_000;
 
     /** Pages grow tenfold only if one takes less than this fraction of the deadline, so that slow links keep working. */
@@ -148,7 +149,7 @@ final class ConsistentListing {
         long start = System.nanoTime();
         KeyPage page = reads.await(KeyCalls.keyPage(query.from(cursor), options));
         boolean isQuick = System.nanoTime() - start < options.deadline().toNanos() / DEADLINE_DIVISOR;
-        if (isQuick && query.pageSize() == ListQuery.PAGE_SIZE) {
+        if (isQuick && query.pageSize() == PAGE_SIZE_DEFAULT) {
             query = query.withPageSize(PAGE_SIZE_MAX);
         }
         return page;

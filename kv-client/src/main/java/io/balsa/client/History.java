@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import io.balsa.client.internal.protocol.Problem;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -195,7 +196,8 @@ public final class History {
      * @throws UnknownOutcomeException if the write may have been applied
      */
     public HistoryStatus enable(HistoryLimits limits, CallOption... options) {
-        return calls.await(HistoryCalls.enable(limits, resolve(options)));
+        Objects.requireNonNull(limits, "limits is null");
+        return calls.await(HistoryCalls.enable(limits.maxBytes, limits.maxAge, resolve(options)));
     }
 
     /**

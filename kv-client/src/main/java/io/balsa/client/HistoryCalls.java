@@ -3,6 +3,7 @@ package io.balsa.client;
 import io.balsa.client.internal.protocol.HistoryResponses;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.support.JsonBytes;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -57,11 +58,10 @@ final class HistoryCalls {
         return UnbatchedCalls.read("time of a revision", null, target, HistoryResponses::time, options);
     }
 
-    static Call<HistoryStatus> enable(HistoryLimits limits, CallOptions options) {
-        Objects.requireNonNull(limits, "limits is null");
+    static Call<HistoryStatus> enable(@Nullable Long maxBytes, @Nullable Duration maxAge, CallOptions options) {
         String body = "{\"enabled\":true"
-                + (limits.maxBytes == null ? "" : ",\"maxBytes\":" + limits.maxBytes)
-                + (limits.maxAge == null ? "" : ",\"maxAge\":\"" + limits.maxAge.toSeconds() + "s\"")
+                + (maxBytes == null ? "" : ",\"maxBytes\":" + maxBytes)
+                + (maxAge == null ? "" : ",\"maxAge\":\"" + maxAge.toSeconds() + "s\"")
                 + "}";
         return write("enable history", "PUT", HISTORY, body, options);
     }

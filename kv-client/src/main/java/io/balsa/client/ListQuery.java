@@ -22,7 +22,7 @@ public record ListQuery(
         boolean keysOnly,
         boolean reverse,
         @Nullable String cursor) {
-    static final int PAGE_SIZE = 100;
+    private static final int PAGE_SIZE = 100;
 
     /**
      * Creates an instance from its components.

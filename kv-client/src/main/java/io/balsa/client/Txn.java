@@ -22,14 +22,10 @@ import java.util.Objects;
  * <p>Each branch can write a key at most once.
  */
 public final class Txn {
-    final List<TxnCondition> conditions;
-    final List<TxnOperation> then;
-    final List<TxnOperation> otherwise;
+    final TxnRequest request;
 
-    private Txn(List<TxnCondition> conditions, List<TxnOperation> then, List<TxnOperation> otherwise) {
-        this.conditions = conditions;
-        this.then = then;
-        this.otherwise = otherwise;
+    private Txn(TxnRequest request) {
+        this.request = request;
     }
 
     /**
@@ -39,7 +35,11 @@ public final class Txn {
      * @return a transaction without operations
      */
     public static Txn when(TxnCondition... conditions) {
-        return new Txn(List.of(Objects.requireNonNull(conditions, "conditions is null")), List.of(), List.of());
+        List<TxnComparison> all = new ArrayList<>(Objects.requireNonNull(conditions, "conditions is null").length);
+        for (TxnCondition condition : conditions) {
+            all.add(condition.comparison);
+        }
+        return new Txn(new TxnRequest(all, List.of(), List.of()));
     }
 
     /**
@@ -49,7 +49,7 @@ public final class Txn {
      * @return the modified copy
      */
     public Txn then(TxnOperation... operations) {
-        return new Txn(conditions, joined(then, operations), otherwise);
+        return new Txn(new TxnRequest(request.conditions(), joined(request.then(), operations), request.otherwise()));
     }
 
     /**
@@ -59,13 +59,15 @@ public final class Txn {
      * @return the modified copy
      */
     public Txn otherwise(TxnOperation... operations) {
-        return new Txn(conditions, then, joined(otherwise, operations));
+        return new Txn(new TxnRequest(request.conditions(), request.then(), joined(request.otherwise(), operations)));
     }
 
-    private static List<TxnOperation> joined(List<TxnOperation> first, TxnOperation... more) {
-        List<TxnOperation> all = new ArrayList<>(first);
-        all.addAll(List.of(Objects.requireNonNull(more, "operations is null")));
-        return List.copyOf(all);
+    private static List<TxnStep> joined(List<TxnStep> first, TxnOperation... more) {
+        List<TxnStep> all = new ArrayList<>(first);
+        for (TxnOperation operation : Objects.requireNonNull(more, "operations is null")) {
+            all.add(operation.step);
+        }
+        return all;
     }
 
     /**
@@ -85,7 +87,7 @@ public final class Txn {
      * @return the condition
      */
     public static TxnCondition present(Key key) {
-        return TxnCondition.exists(key, true);
+        return new TxnCondition(TxnComparison.exists(key, true));
     }
 
     /**
@@ -105,7 +107,7 @@ public final class Txn {
      * @return the condition
      */
     public static TxnCondition absent(Key key) {
-        return TxnCondition.exists(key, false);
+        return new TxnCondition(TxnComparison.exists(key, false));
     }
 
     /**
@@ -129,7 +131,7 @@ public final class Txn {
      * @throws IllegalArgumentException if the revision is negative
      */
     public static TxnCondition modRevision(Key key, long revision) {
-        return TxnCondition.number(key, "modRevision", revision);
+        return new TxnCondition(TxnComparison.number(key, "modRevision", revision));
     }
 
     /**
@@ -153,7 +155,7 @@ public final class Txn {
      * @throws IllegalArgumentException if the revision is negative
      */
     public static TxnCondition createRevision(Key key, long revision) {
-        return TxnCondition.number(key, "createRevision", revision);
+        return new TxnCondition(TxnComparison.number(key, "createRevision", revision));
     }
 
     /**
@@ -177,7 +179,7 @@ public final class Txn {
      * @throws IllegalArgumentException if the version is negative
      */
     public static TxnCondition version(Key key, long version) {
-        return TxnCondition.number(key, "version", version);
+        return new TxnCondition(TxnComparison.number(key, "version", version));
     }
 
     /**
@@ -188,7 +190,7 @@ public final class Txn {
      * @return the condition
      */
     public static TxnCondition value(String key, String value) {
-        return TxnCondition.value(Key.of(key), text(value));
+        return new TxnCondition(TxnComparison.value(Key.of(key), text(value)));
     }
 
     /**
@@ -199,7 +201,7 @@ public final class Txn {
      * @return the condition
      */
     public static TxnCondition value(Key key, byte[] value) {
-        return TxnCondition.value(key, copy(value));
+        return new TxnCondition(TxnComparison.value(key, copy(value)));
     }
 
     /**
@@ -221,7 +223,7 @@ public final class Txn {
      * @return the condition
      */
     public static TxnCondition value(Key key, String value) {
-        return TxnCondition.value(key, text(value));
+        return new TxnCondition(TxnComparison.value(key, text(value)));
     }
 
     /**
@@ -232,7 +234,7 @@ public final class Txn {
      * @return the operation, whose result is available from {@link TxnResult#put}
      */
     public static TxnOperation put(String key, String value) {
-        return TxnOperation.put(Key.of(key), text(value), null);
+        return new TxnOperation(TxnStep.put(Key.of(key), text(value), null));
     }
 
     /**
@@ -243,7 +245,7 @@ public final class Txn {
      * @return the operation, whose result is available from {@link TxnResult#put}
      */
     public static TxnOperation put(Key key, byte[] value) {
-        return TxnOperation.put(key, copy(value), null);
+        return new TxnOperation(TxnStep.put(key, copy(value), null));
     }
 
     /**
@@ -265,7 +267,7 @@ public final class Txn {
      * @return the operation, whose result is available from {@link TxnResult#put}
      */
     public static TxnOperation put(Key key, String value) {
-        return TxnOperation.put(key, text(value), null);
+        return new TxnOperation(TxnStep.put(key, text(value), null));
     }
 
     /**
@@ -277,7 +279,7 @@ public final class Txn {
      * @return the operation
      */
     public static TxnOperation put(String key, String value, Lease lease) {
-        return TxnOperation.put(Key.of(key), text(value), Lifetime.of(lease));
+        return new TxnOperation(TxnStep.put(Key.of(key), text(value), Lifetime.of(lease)));
     }
 
     /**
@@ -290,7 +292,7 @@ public final class Txn {
      * @see #put(String, String, Lease)
      */
     public static TxnOperation put(Key key, byte[] value, Lease lease) {
-        return TxnOperation.put(key, copy(value), Lifetime.of(lease));
+        return new TxnOperation(TxnStep.put(key, copy(value), Lifetime.of(lease)));
     }
 
     /**
@@ -315,7 +317,7 @@ public final class Txn {
      * @return the operation
      */
     public static TxnOperation put(Key key, byte[] value, long lease) {
-        return TxnOperation.put(key, copy(value), Lifetime.of(lease));
+        return new TxnOperation(TxnStep.put(key, copy(value), Lifetime.of(lease)));
     }
 
     /**
@@ -327,7 +329,7 @@ public final class Txn {
      * @return the operation
      */
     public static TxnOperation put(String key, String value, long lease) {
-        return TxnOperation.put(Key.of(key), text(value), Lifetime.of(lease));
+        return new TxnOperation(TxnStep.put(Key.of(key), text(value), Lifetime.of(lease)));
     }
 
     /**
@@ -347,7 +349,7 @@ public final class Txn {
      * @return the operation, whose result is available from {@link TxnResult#deleted}
      */
     public static TxnOperation delete(Key key) {
-        return TxnOperation.of(TxnOperation.Kind.DELETE, key);
+        return new TxnOperation(TxnStep.of(TxnStep.Kind.DELETE, key));
     }
 
     /**
@@ -367,7 +369,7 @@ public final class Txn {
      * @return the operation, whose result is available from {@link TxnResult#get}
      */
     public static TxnOperation get(Key key) {
-        return TxnOperation.of(TxnOperation.Kind.GET, key);
+        return new TxnOperation(TxnStep.of(TxnStep.Kind.GET, key));
     }
 
     /**
@@ -391,7 +393,7 @@ public final class Txn {
      * @see #increment(String, long)
      */
     public static TxnOperation increment(Key key, long by) {
-        return TxnOperation.increment(key, by);
+        return new TxnOperation(TxnStep.increment(key, by));
     }
 
     /**
@@ -403,7 +405,7 @@ public final class Txn {
      * @throws IllegalArgumentException if the limit is negative
      */
     public static TxnOperation list(String prefix, int limit) {
-        return TxnOperation.list(Key.of(prefix), limit);
+        return new TxnOperation(TxnStep.list(Key.of(prefix), limit));
     }
 
     /**
@@ -413,7 +415,7 @@ public final class Txn {
      * @return the operation, whose result is available from {@link TxnResult#deletedKeys}
      */
     public static TxnOperation deletePrefix(String prefix) {
-        return TxnOperation.of(TxnOperation.Kind.DELETE_PREFIX, Key.of(prefix));
+        return new TxnOperation(TxnStep.of(TxnStep.Kind.DELETE_PREFIX, Key.of(prefix)));
     }
 
     private static byte[] text(String value) {
@@ -427,6 +429,6 @@ public final class Txn {
     /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
-        return "when " + conditions + " then " + then + " otherwise " + otherwise;
+        return "when " + request.conditions() + " then " + request.then() + " otherwise " + request.otherwise();
     }
 }

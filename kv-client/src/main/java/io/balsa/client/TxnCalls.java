@@ -5,7 +5,6 @@ import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.Responses;
-import io.balsa.client.internal.support.JsonBytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,18 +17,18 @@ import org.jspecify.annotations.Nullable;
  * the caller provides one. A write ID replaces the random key.
  */
 final class TxnCalls {
-    private static final int BYTES_EXPECTED = 512;
 
     private TxnCalls() {}
 
-    static Call<TxnResult> commit(Txn txn, CallOptions given) {
-        Objects.requireNonNull(txn, "txn is null");
+    /** Builds a transaction, whose result {@code results} creates. */
+    static <T> Call<T> commit(TxnRequest txn, TxnResponse.Factory<T> results, CallOptions given) {
         if (given.lifetime() != null) {
             throw new IllegalArgumentException(
                     "the ttl and lease options do not apply to transactions; use Txn.put(key, value, lease)");
         }
-        Operation.Decoder<TxnResult> decoder = reply -> TxnResponse.read(reply, txn);
-        return idempotent("commit", null, RequestTarget.path("/v1/txn"), UnbatchedCalls.JSON, body(txn), decoder, given)
+        Operation.Decoder<T> decoder = reply -> TxnResponse.read(reply, txn, results);
+        return idempotent(
+                        "commit", null, RequestTarget.path("/v1/txn"), UnbatchedCalls.JSON, txn.body(), decoder, given)
                 .requiring(leases(txn, given));
     }
 
@@ -52,8 +51,8 @@ final class TxnCalls {
                 .requiring(given.requiredLeases());
     }
 
-    private static List<Lease> leases(Txn txn, CallOptions options) {
-        Stream<Lease> ofKeys = Stream.concat(txn.then.stream(), txn.otherwise.stream())
+    private static List<Lease> leases(TxnRequest txn, CallOptions options) {
+        Stream<Lease> ofKeys = Stream.concat(txn.then().stream(), txn.otherwise().stream())
                 .flatMap(operation -> operation.leases().stream());
         return Stream.concat(ofKeys, options.requiredLeases().stream()).toList();
     }
@@ -71,22 +70,5 @@ final class TxnCalls {
         Supplier<HttpTransport.Request> request = () ->
                 new HttpTransport.Request("POST", full, options.headers(Precondition.NONE), () -> body).with(headers);
         return new Call<>(Operation.write(verb, key, request, decoder), options).usingSession(options.allowsSession());
-    }
-
-    private static byte[] body(Txn txn) {
-        JsonBytes json = new JsonBytes(BYTES_EXPECTED);
-        json.raw("{\"if\":[");
-        for (int i = 0; i < txn.conditions.size(); i++) {
-            txn.conditions.get(i).writeTo(i == 0 ? json : json.raw(","));
-        }
-        write(json.raw("],\"then\":["), txn.then);
-        write(json.raw("],\"else\":["), txn.otherwise);
-        return json.raw("]}").toBytes();
-    }
-
-    private static void write(JsonBytes json, List<TxnOperation> operations) {
-        for (int i = 0; i < operations.size(); i++) {
-            operations.get(i).writeTo(i == 0 ? json : json.raw(","));
-        }
     }
 }

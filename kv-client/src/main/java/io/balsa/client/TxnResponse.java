@@ -22,17 +22,22 @@ final class TxnResponse implements Responses.FieldReader {
 
     private TxnResponse() {}
 
-    static TxnResult read(HttpTransport.Reply reply, Txn txn) throws IOException {
+    /** Creates a call's result from the executed branch, which has one result for each operation. */
+    interface Factory<T> {
+        T create(boolean succeeded, long revision, List<TxnStep> operations, List<Object> results);
+    }
+
+    static <T> T read(HttpTransport.Reply reply, TxnRequest txn, Factory<T> factory) throws IOException {
         TxnResponse head = new TxnResponse();
         Responses.object(reply, head);
         boolean succeeded = Responses.need("succeeded", head.succeeded);
-        List<TxnOperation> operations = succeeded ? txn.then : txn.otherwise;
+        List<TxnStep> operations = succeeded ? txn.then() : txn.otherwise();
         List<Object> results = results(reply, operations);
         if (results.size() != operations.size()) {
             throw new IOException(
                     "the response has " + results.size() + " results for " + operations.size() + " operations");
         }
-        return new TxnResult(succeeded, head.numbers.need("revision"), operations, results);
+        return factory.create(succeeded, head.numbers.need("revision"), operations, results);
     }
 
     /** Returns the body, unless it is something other than a transaction's response, such as a proxy's page. */
@@ -52,8 +57,8 @@ final class TxnResponse implements Responses.FieldReader {
         }
     }
 
-    private static List<Object> results(HttpTransport.Reply reply, List<TxnOperation> operations) throws IOException {
-        Iterator<TxnOperation> next = operations.iterator();
+    private static List<Object> results(HttpTransport.Reply reply, List<TxnStep> operations) throws IOException {
+        Iterator<TxnStep> next = operations.iterator();
         List<Object> results = new ArrayList<>();
         Responses.object(reply, (name, json) -> {
             if (name.equals("results")) {
@@ -65,18 +70,18 @@ final class TxnResponse implements Responses.FieldReader {
         return results;
     }
 
-    private static Object result(JsonParser json, Iterator<TxnOperation> next) throws IOException {
+    private static Object result(JsonParser json, Iterator<TxnStep> next) throws IOException {
         if (!next.hasNext()) {
             throw new IOException("the response has more results than there were operations");
         }
-        TxnOperation operation = next.next();
-        if (operation.kind == TxnOperation.Kind.GET) {
+        TxnStep operation = next.next();
+        if (operation.kind == TxnStep.Kind.GET) {
             return json.currentToken() == JsonToken.VALUE_NULL
                     ? Optional.empty()
                     : Optional.of(Responses.keyValue(json));
         }
         NumberFields numbers = new NumberFields();
-        if (operation.kind == TxnOperation.Kind.LIST) {
+        if (operation.kind == TxnStep.Kind.LIST) {
             List<KeyValue> items = new ArrayList<>();
             Responses.object(json, (name, field) -> {
                 if (name.equals("items")) {

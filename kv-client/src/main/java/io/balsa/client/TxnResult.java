@@ -12,11 +12,11 @@ public final class TxnResult {
     private final boolean succeeded;
     private final long revision;
     /** The operations of the executed branch; empty if {@link #of} created this result. */
-    private final List<TxnOperation> operations;
-    /** One result per operation, of the class given by {@link TxnOperation.Kind#result}. */
+    private final List<TxnStep> operations;
+    /** One result per operation, of the class given by its kind. */
     private final List<Object> results;
 
-    TxnResult(boolean succeeded, long revision, List<TxnOperation> operations, List<Object> results) {
+    TxnResult(boolean succeeded, long revision, List<TxnStep> operations, List<Object> results) {
         this.succeeded = succeeded;
         this.revision = revision;
         this.operations = operations;
@@ -35,7 +35,7 @@ public final class TxnResult {
      */
     public static TxnResult of(boolean succeeded, long revision, Object... results) {
         for (Object result : results) {
-            if (Arrays.stream(TxnOperation.Kind.values()).noneMatch(kind -> kind.result.isInstance(result))) {
+            if (Arrays.stream(TxnStep.Kind.values()).noneMatch(kind -> kind.result.isInstance(result))) {
                 throw new IllegalArgumentException("unsupported operation result: " + result);
             }
         }
@@ -65,7 +65,7 @@ public final class TxnResult {
      * @throws IllegalArgumentException if there is no put at this index
      */
     public PutResult put(int index) {
-        return (PutResult) result(index, TxnOperation.Kind.PUT);
+        return (PutResult) result(index, TxnStep.Kind.PUT);
     }
 
     /**
@@ -76,7 +76,7 @@ public final class TxnResult {
      * @throws IllegalArgumentException if there is no delete at this index
      */
     public boolean deleted(int index) {
-        return (Boolean) result(index, TxnOperation.Kind.DELETE);
+        return (Boolean) result(index, TxnStep.Kind.DELETE);
     }
 
     /**
@@ -87,7 +87,7 @@ public final class TxnResult {
      * @throws IllegalArgumentException if there is no get at this index
      */
     public Optional<KeyValue> get(int index) {
-        return ((Optional<?>) result(index, TxnOperation.Kind.GET)).map(KeyValue.class::cast);
+        return ((Optional<?>) result(index, TxnStep.Kind.GET)).map(KeyValue.class::cast);
     }
 
     /**
@@ -98,7 +98,7 @@ public final class TxnResult {
      * @throws IllegalArgumentException if there is no increment at this index
      */
     public long number(int index) {
-        return (Long) result(index, TxnOperation.Kind.INCREMENT);
+        return (Long) result(index, TxnStep.Kind.INCREMENT);
     }
 
     /**
@@ -109,7 +109,7 @@ public final class TxnResult {
      * @throws IllegalArgumentException if there is no list at this index
      */
     public TxnList list(int index) {
-        return (TxnList) result(index, TxnOperation.Kind.LIST);
+        return (TxnList) result(index, TxnStep.Kind.LIST);
     }
 
     /**
@@ -120,10 +120,10 @@ public final class TxnResult {
      * @throws IllegalArgumentException if there is no such operation at this index
      */
     public long deletedKeys(int index) {
-        return (Long) result(index, TxnOperation.Kind.DELETE_PREFIX);
+        return (Long) result(index, TxnStep.Kind.DELETE_PREFIX);
     }
 
-    private Object result(int index, TxnOperation.Kind asked) {
+    private Object result(int index, TxnStep.Kind asked) {
         if (index < 0 || index >= results.size()) {
             throw new IllegalArgumentException("result index " + index + " is out of range: the '"
                     + (succeeded ? "then" : "otherwise") + "' branch has size " + results.size());
