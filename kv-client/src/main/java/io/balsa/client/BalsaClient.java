@@ -1020,7 +1020,8 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the client is closed, or the watch could not start
      */
     public Watch watch(Watched what, WatchListener listener) {
-        return parts.watches().openAndWait(what, listener, calls.defaults().deadline(), !calls.mustNotBlock());
+        return parts.watches()
+                .openAndWait(request(what), listener, calls.defaults().deadline(), !calls.mustNotBlock());
     }
 
     /**
@@ -1031,7 +1032,8 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes when {@link #watch} would return or throw
      */
     public CompletableFuture<Watch> watchAsync(Watched what, WatchListener listener) {
-        return parts.watches().openAsync(what, listener, calls.defaults().deadline());
+        return parts.watches()
+                .openAsync(request(what), listener, calls.defaults().deadline());
     }
 
     /**
@@ -1082,7 +1084,8 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     private CompletableFuture<CachedPrefix> cachedAsync(Watched prefix, CallOption... options) {
-        return CachedPrefix.open(parts.watches(), prefix, resolve(options).deadline(), CachedPrefix.View.NONE);
+        return PrefixCache.open(
+                parts.watches(), prefix.request, resolve(options).deadline(), PrefixCache.View.NONE, CachedPrefix::new);
     }
 
     /**
@@ -1641,6 +1644,10 @@ public final class BalsaClient implements AutoCloseable {
     private Call<TxnResult> commitCall(Txn txn, CallOption... given) {
         CallOptions options = resolve(given);
         return TxnCalls.commit(Objects.requireNonNull(txn, "txn is null").request, TxnResult::new, options);
+    }
+
+    private static WatchRequest request(Watched what) {
+        return Objects.requireNonNull(what, "what is null").request;
     }
 
     private static Key prefix(String prefix) {

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class CacheSubscription implements Watch {
     private static final int CHANGE_BYTES = 256;
 
     private final RetryingListener listener;
+    private final Predicate<Change> isUndecodable;
     private final Executor threads;
     private final Consumer<CacheSubscription> onClose;
 
@@ -39,8 +41,13 @@ final class CacheSubscription implements Watch {
     private long newestRevision;
     private boolean isDelivering;
 
-    CacheSubscription(RetryingListener listener, Executor threads, Consumer<CacheSubscription> onClose) {
+    CacheSubscription(
+            RetryingListener listener,
+            Predicate<Change> isUndecodable,
+            Executor threads,
+            Consumer<CacheSubscription> onClose) {
         this.listener = listener;
+        this.isUndecodable = isUndecodable;
         this.threads = threads;
         this.onClose = onClose;
     }
@@ -61,7 +68,7 @@ final class CacheSubscription implements Watch {
     }
 
     private void combine(Change change) {
-        if (change.failure() != null) {
+        if (isUndecodable.test(change)) {
             combinedUndecodable.put(change.key(), change);
             return;
         }
@@ -70,7 +77,7 @@ final class CacheSubscription implements Watch {
         if (known == null && change.now().isEmpty()) {
             combined.remove(change.key());
         } else {
-            combined.put(change.key(), change.replacing(known));
+            combined.put(change.key(), PreviousEntries.set(change, known));
         }
     }
 

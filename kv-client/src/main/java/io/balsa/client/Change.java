@@ -72,10 +72,6 @@ public final class Change {
         return new Change(key, revision, now, Objects.requireNonNull(entry, "entry is null"), expired, null);
     }
 
-    Change replacing(@Nullable KeyValue entry) {
-        return new Change(key, revision, now, entry, expired, null);
-    }
-
     Change undecodable(UndecodableException cause) {
         return new Change(key, revision, now, null, expired, cause);
     }

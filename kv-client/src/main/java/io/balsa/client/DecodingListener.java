@@ -7,7 +7,7 @@ import java.util.List;
  * Adapts a {@link TypedListener} to a watch by decoding the values. Decoding errors are reported to the listener
  * instead of being thrown, because the watch would retry an exception forever.
  */
-final class DecodingListener<T> implements WatchListener {
+final class DecodingListener<T> implements WatchListener, NetChanges.Adapter {
     /**
      * A listener that ignores changes. It exists so that {@link TypedListener} can call the default implementations of
      * {@link WatchListener}, which log warnings.
@@ -22,8 +22,9 @@ final class DecodingListener<T> implements WatchListener {
         this.listener = listener;
     }
 
-    TypedListener<T> typed() {
-        return listener;
+    @Override
+    public boolean hasOwnReset() {
+        return NetChanges.overridesReset(listener, TypedListener.class);
     }
 
     @Override

@@ -29,7 +29,7 @@ final class HolderWatch implements WatchSession.ClusterListener {
 
     static Watch open(ClientParts parts, String lock, Consumer<Optional<Holder>> listener) {
         HolderWatch holderWatch = new HolderWatch(parts, lock, listener);
-        Watch watch = parts.watches().open(Watched.lock(lock), holderWatch, () -> {});
+        Watch watch = parts.watches().open(WatchRequest.lock(lock), holderWatch, () -> {});
         holderWatch.ownWatch.complete(watch);
         return watch;
     }

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * a time.
  */
 final class NetChanges implements WatchListener {
-    static final String CHANGES_MISSED = "changes_missed";
 
     /** The most that a watch reads of a listing that its listener has not asked for. */
     static final long LOADED_BYTES_MAX = 32 << 20;
@@ -37,7 +37,7 @@ final class NetChanges implements WatchListener {
         UNTRACKED
     }
 
-    private final Watched what;
+    private final WatchRequest what;
     private final WatchListener listener;
     private final LongSupplier nanoTime;
     private final long loadingNanosMax;
@@ -58,7 +58,7 @@ final class NetChanges implements WatchListener {
     private long differenceBytes;
 
     /** @param deadline the time within which the watch must start */
-    NetChanges(Watched what, WatchListener listener, LongSupplier nanoTime, Duration deadline) {
+    NetChanges(WatchRequest what, WatchListener listener, LongSupplier nanoTime, Duration deadline) {
         this.what = what;
         this.listener = listener;
         this.nanoTime = nanoTime;
@@ -67,14 +67,20 @@ final class NetChanges implements WatchListener {
         state = what.hasPrevious() ? State.UNTRACKED : listsFirst ? State.FOLLOWING : State.LOADING;
     }
 
+    /** A listener that passes its events on to an application's listener of another type. */
+    interface Adapter {
+        /** Returns whether the application's listener handles gaps itself. */
+        boolean hasOwnReset();
+    }
+
     /** Returns whether the listener handles gaps itself. */
     static boolean hasOwnReset(WatchListener listener) {
-        return listener instanceof DecodingListener<?> decoding
-                ? overridesReset(decoding.typed(), TypedListener.class)
+        return listener instanceof Adapter adapter
+                ? adapter.hasOwnReset()
                 : overridesReset(listener, WatchListener.class);
     }
 
-    private static boolean overridesReset(Object listener, Class<?> type) {
+    static boolean overridesReset(Object listener, Class<?> type) {
         try {
             return !listener.getClass()
                     .getMethod("reset", long.class)
@@ -85,7 +91,7 @@ final class NetChanges implements WatchListener {
         }
     }
 
-    Watched firstRequest() {
+    WatchRequest firstRequest() {
         return state == State.UNTRACKED ? what : what.fromNow().initial();
     }
 
@@ -96,7 +102,7 @@ final class NetChanges implements WatchListener {
 
     /** Returns the request with which the watch must start again, or null if its connection continues. */
     @Nullable
-    Watched nextRequest() {
+    WatchRequest nextRequest() {
         if (state == State.REWINDING) {
             state = State.FOLLOWING;
             return what.initial();
@@ -238,7 +244,7 @@ final class NetChanges implements WatchListener {
 
     private NotAppliedException missed(String reason) {
         return new NotAppliedException(
-                CHANGES_MISSED,
+                Problem.CHANGES_MISSED,
                 "the watch of " + what + " has missed changes that the servers no longer have, and cannot derive them: "
                         + reason
                         + "; read the keys again and start a new watch, or override the listener's reset method");

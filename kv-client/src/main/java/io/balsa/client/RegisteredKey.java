@@ -219,7 +219,7 @@ final class RegisteredKey {
 
         KeyWatch(Waiter waiter) {
             this.waiter = waiter;
-            this.stream = parts.watches().open(Watched.key(key).initial(), this, () -> {});
+            this.stream = parts.watches().open(WatchRequest.key(key).initial(), this, () -> {});
         }
 
         /** Returns whether the key may have changed since the last call. Throws if the servers deny the watch. */

@@ -15,13 +15,13 @@ final class RetryingListener implements WatchListener, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LoggerNames.CLIENT);
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
-    private final Watched what;
+    private final WatchRequest what;
     private final WatchListener listener;
     private final BooleanSupplier isClientClosing;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CompletableFuture<NotAppliedException> failed = new CompletableFuture<>();
 
-    RetryingListener(Watched what, WatchListener listener, BooleanSupplier isClientClosing) {
+    RetryingListener(WatchRequest what, WatchListener listener, BooleanSupplier isClientClosing) {
         this.isClientClosing = isClientClosing;
         this.what = what;
         this.listener = listener;

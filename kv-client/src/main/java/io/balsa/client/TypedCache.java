@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -27,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the values
  */
 public final class TypedCache<T> implements AutoCloseable {
-    private final CachedPrefix raw;
+    private final PrefixCache raw;
     private final Decoded<T> decoded;
 
-    private TypedCache(CachedPrefix raw, Decoded<T> decoded) {
+    private TypedCache(PrefixCache raw, Decoded<T> decoded) {
         this.raw = raw;
         this.decoded = decoded;
     }
@@ -46,18 +47,19 @@ public final class TypedCache<T> implements AutoCloseable {
     public static <T> TypedCache<T> of(Collection<KeyValue> items, Codec<T> codec) {
         Objects.requireNonNull(items, "items is null");
         Decoded<T> decoded = new Decoded<>(Objects.requireNonNull(codec, "codec is null"));
-        return new TypedCache<>(new CachedPrefix(items, decoded), decoded);
+        return new TypedCache<>(new PrefixCache(items, decoded), decoded);
     }
 
     static <T> CompletableFuture<TypedCache<T>> open(
             Watches watches, Watched prefix, Duration deadline, Codec<T> codec) {
         Decoded<T> decoded = new Decoded<>(codec);
-        CompletableFuture<CachedPrefix> loaded = CachedPrefix.open(watches, prefix, deadline, decoded);
+        CompletableFuture<PrefixCache> loaded =
+                PrefixCache.open(watches, prefix.request, deadline, decoded, Function.identity());
         CompletableFuture<TypedCache<T>> result = Futures.map(loaded, raw -> new TypedCache<>(raw, decoded));
         var unused = result.whenComplete((cache, failure) -> {
             if (failure != null) {
                 // A cancellation can come too late to stop the loading.
-                var unusedToo = loaded.thenAccept(CachedPrefix::close);
+                var unusedToo = loaded.thenAccept(PrefixCache::close);
             }
         });
         return result;
@@ -130,7 +132,7 @@ public final class TypedCache<T> implements AutoCloseable {
     }
 
     /** The decoded entries, which the lock of the underlying cache guards. */
-    private static final class Decoded<T> implements CachedPrefix.View {
+    private static final class Decoded<T> implements PrefixCache.View {
         private final Codec<T> codec;
         private final NavigableMap<Key, TypedValue<T>> entries = new TreeMap<>();
         /** The keys whose current value cannot be decoded. */
@@ -168,7 +170,7 @@ public final class TypedCache<T> implements AutoCloseable {
             return () -> {
                 ignored.remove(key);
                 TypedValue<T> previous = value == null ? entries.remove(key) : entries.put(key, value);
-                return change.replacing(previous == null ? null : previous.raw());
+                return PreviousEntries.set(change, previous == null ? null : previous.raw());
             };
         }
 
@@ -177,6 +179,11 @@ public final class TypedCache<T> implements AutoCloseable {
             return Stream.concat(
                             ignored.values().stream(), entries.values().stream().map(value -> Change.put(value.raw())))
                     .toList();
+        }
+
+        @Override
+        public boolean isUndecodable(Change change) {
+            return change.failure() != null;
         }
 
         NavigableMap<Key, TypedValue<T>> snapshot() {

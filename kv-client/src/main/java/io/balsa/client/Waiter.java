@@ -183,7 +183,7 @@ final class Waiter implements AutoCloseable {
             return false;
         }
         if (watch == null) {
-            watch = parts.watches().open(Watched.prefix(prefix), new Signal(), () -> {});
+            watch = parts.watches().open(WatchRequest.prefix(prefix), new Signal(), () -> {});
         }
         boolean inTime = await(() -> hasChanged.getAndSet(false) || denial != null || !entry.isAlive(), limit.left());
         NotAppliedException denied = denial;

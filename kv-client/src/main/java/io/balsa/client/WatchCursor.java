@@ -35,7 +35,7 @@ final class WatchCursor {
     /** Whether the listener's state may be incomplete, so that a new connection must begin with a reset. */
     private boolean isPartial;
 
-    WatchCursor(Watched what, WatchListener listener) {
+    WatchCursor(WatchRequest what, WatchListener listener) {
         this.listener = listener;
         this.initial = what.isInitial();
         this.next = what.first();

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.support.LoggerNames;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -76,7 +77,7 @@ public interface WatchListener {
      * @see Watch#failed
      */
     default void refused(NotAppliedException reason) {
-        boolean isGap = reason.code().equals(NetChanges.CHANGES_MISSED);
+        boolean isGap = reason.code().equals(Problem.CHANGES_MISSED);
         Logger.getLogger(LoggerNames.CLIENT)
                 .log(
                         Level.WARNING,

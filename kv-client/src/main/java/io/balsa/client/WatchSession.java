@@ -60,7 +60,7 @@ final class WatchSession implements Watch {
         void clusterReplaced();
     }
 
-    private final Watched what;
+    private final WatchRequest what;
     private final @Nullable ClusterListener clusterListener;
     private final @Nullable TlsListener tlsListener;
     private final RetryingListener listener;
@@ -81,7 +81,7 @@ final class WatchSession implements Watch {
     private volatile Cluster cluster;
 
     /** What the servers are asked for, which {@link #netChanges} can choose. */
-    private Watched request;
+    private WatchRequest request;
 
     private WatchCursor cursor;
     private boolean hasStartingPoint;
@@ -114,7 +114,7 @@ final class WatchSession implements Watch {
 
     /** @param deadline the time in which the watch must start, or null if the listener handles gaps itself */
     WatchSession(
-            Watched what,
+            WatchRequest what,
             WatchListener listener,
             @Nullable Duration deadline,
             Watches watches,
@@ -300,7 +300,7 @@ final class WatchSession implements Watch {
 
     /** Returns whether {@link #netChanges} has chosen another request, which needs a new connection. */
     private boolean changeRequest() {
-        Watched next = netChanges == null ? null : netChanges.nextRequest();
+        WatchRequest next = netChanges == null ? null : netChanges.nextRequest();
         if (netChanges == null || next == null) {
             return false;
         }

@@ -1,32 +1,16 @@
 package io.balsa.client;
 
-import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.protocol.Operation;
-import io.balsa.client.internal.protocol.RequestTarget;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the keys and the starting point of a watch. By default, a watch reports the changes made after
  * {@link BalsaClient#watch} returns. Instances are immutable, and each modifier returns a copy.
  */
 public final class Watched {
-    /** A query parameter that selects a key, prefix or lock. */
-    private record Selector(String name, @Nullable Key key) {}
+    final WatchRequest request;
 
-    private final List<Selector> selectors;
-    private final boolean initial;
-    private final long from;
-    private final boolean previous;
-
-    private Watched(List<Selector> selectors, boolean initial, long from, boolean previous) {
-        this.selectors = selectors;
-        this.initial = initial;
-        this.from = from;
-        this.previous = previous;
+    private Watched(WatchRequest request) {
+        this.request = request;
     }
 
     /**
@@ -36,7 +20,7 @@ public final class Watched {
      * @return the selection
      */
     public static Watched prefix(String prefix) {
-        return of("prefix", Objects.requireNonNull(prefix, "prefix is null").isEmpty() ? null : Key.of(prefix));
+        return new Watched(WatchRequest.prefix(Objects.requireNonNull(prefix, "prefix is null")));
     }
 
     /**
@@ -47,7 +31,7 @@ public final class Watched {
      * @see #prefix(String)
      */
     public static Watched prefix(Key prefix) {
-        return of("prefix", Objects.requireNonNull(prefix, "prefix is null"));
+        return new Watched(WatchRequest.prefix(Objects.requireNonNull(prefix, "prefix is null")));
     }
 
     /**
@@ -67,16 +51,7 @@ public final class Watched {
      * @return the selection
      */
     public static Watched key(Key key) {
-        return of("key", Objects.requireNonNull(key, "key is null"));
-    }
-
-    /** Selects the holder of a lock. The events only signal that the holder has changed. */
-    static Watched lock(String name) {
-        return of("lock", Key.of(name));
-    }
-
-    private static Watched of(String selector, @Nullable Key key) {
-        return new Watched(List.of(new Selector(selector, key)), false, -1, false);
+        return new Watched(WatchRequest.key(Objects.requireNonNull(key, "key is null")));
     }
 
     /**
@@ -86,9 +61,7 @@ public final class Watched {
      * @return the combined selection
      */
     public Watched and(Watched other) {
-        List<Selector> both = new ArrayList<>(selectors);
-        both.addAll(other.selectors);
-        return new Watched(List.copyOf(both), initial, from, previous);
+        return new Watched(request.and(other.request));
     }
 
     /**
@@ -98,7 +71,7 @@ public final class Watched {
      * @return the modified copy
      */
     public Watched initial() {
-        return new Watched(selectors, true, from, previous);
+        return new Watched(request.initial());
     }
 
     /**
@@ -114,7 +87,7 @@ public final class Watched {
         if (revision < 1) {
             throw new IllegalArgumentException("a revision must be at least 1; got " + revision);
         }
-        return new Watched(selectors, initial, revision, previous);
+        return new Watched(request.from(revision));
     }
 
     /**
@@ -124,49 +97,12 @@ public final class Watched {
      * @return the modified copy
      */
     public Watched withPrevious() {
-        return new Watched(selectors, initial, from, true);
-    }
-
-    Watched fromNow() {
-        return new Watched(selectors, initial, -1, previous);
-    }
-
-    boolean hasPrevious() {
-        return previous;
-    }
-
-    boolean isInitial() {
-        return initial;
-    }
-
-    /** Returns the starting revision, or -1 if none was set. */
-    long first() {
-        return from;
-    }
-
-    /** Builds the watch request, starting at revision {@code next}, or without a starting revision if that is -1. */
-    HttpTransport.Request request(long next) {
-        RequestTarget target = RequestTarget.path("/v1/watch");
-        for (Selector selector : selectors) {
-            // The empty prefix is stored as null, because a Key cannot be empty.
-            target.with(selector.name, selector.key == null ? new byte[0] : selector.key.bytes());
-        }
-        target.with("from", (Object) (next < 0 ? null : next))
-                .flag("initial", initial)
-                .flag("previous", previous);
-        return Operation.getRequest(target).with(Map.of("Accept", "application/x-ndjson", "Watch-Heartbeat", "true"));
+        return new Watched(request.withPrevious());
     }
 
     /** {@return a human-readable description, whose format may change} */
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder();
-        for (Selector selector : selectors) {
-            text.append(text.isEmpty() ? "" : ", ")
-                    .append(selector.name)
-                    .append(' ')
-                    .append(selector.key == null ? "''" : selector.key);
-        }
-        return text.toString();
+        return request.toString();
     }
 }

@@ -59,12 +59,12 @@ final class Watches implements AutoCloseable {
      *
      * @param ended runs when the watch is closed, possibly twice
      */
-    Watch open(Watched what, WatchListener listener, Runnable ended) {
+    Watch open(WatchRequest what, WatchListener listener, Runnable ended) {
         return start(new WatchSession(what, listener, null, this, ended, CompletableFuture.completedFuture(true)));
     }
 
     /** Opens an application's watch. If it {@code mayWait}, waits up to the deadline until a server has started it. */
-    Watch openAndWait(Watched what, WatchListener listener, Duration deadline, boolean mayWait) {
+    Watch openAndWait(WatchRequest what, WatchListener listener, Duration deadline, boolean mayWait) {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         WatchSession watch = open(what, listener, deadline, started);
         try {
@@ -84,7 +84,7 @@ final class Watches implements AutoCloseable {
         return watch;
     }
 
-    CompletableFuture<Watch> openAsync(Watched what, WatchListener listener, Duration deadline) {
+    CompletableFuture<Watch> openAsync(WatchRequest what, WatchListener listener, Duration deadline) {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         WatchSession watch;
         try {
@@ -108,8 +108,7 @@ final class Watches implements AutoCloseable {
     }
 
     private WatchSession open(
-            Watched what, WatchListener listener, Duration deadline, CompletableFuture<Boolean> started) {
-        Objects.requireNonNull(what, "what is null");
+            WatchRequest what, WatchListener listener, Duration deadline, CompletableFuture<Boolean> started) {
         Objects.requireNonNull(listener, "listener is null");
         if (what.first() >= 0) {
             started.complete(true);

@@ -191,19 +191,20 @@ final class CacheListenersTest {
     void fullBacklogKeepsTheNetChangeOfEachKey() throws Exception {
         List<Runnable> deliveries = new ArrayList<>();
         CacheSubscription subscription = new CacheSubscription(
-                new RetryingListener(Watched.prefix(""), new DecodingListener<>(EVEN, recorder), () -> false),
+                new RetryingListener(WatchRequest.prefix(""), new DecodingListener<>(EVEN, recorder), () -> false),
+                change -> change.failure() != null,
                 deliveries::add,
                 closed -> {});
         subscription.changed(
                 1, List.of(Change.put(KeyValue.of("large", "x".repeat((int) CacheSubscription.BACKLOG_BYTES_MAX), 1))));
         subscription.changed(
-                4, List.of(Change.put(entry("a", 4)).replacing(entry("a", 2)), Change.put(entry("brief", 4))));
-        subscription.changed(6, List.of(Change.put(entry("a", 6)).replacing(entry("a", 4))));
+                4, List.of(Change.put(entry("a", 4)).withPrevious(entry("a", 2)), Change.put(entry("brief", 4))));
+        subscription.changed(6, List.of(Change.put(entry("a", 6)).withPrevious(entry("a", 4))));
         subscription.changed(
                 8,
                 List.of(
-                        Change.delete(Key.of("brief"), 8).replacing(entry("brief", 4)),
-                        Change.delete(Key.of("old"), 8).replacing(entry("old", 2))));
+                        Change.delete(Key.of("brief"), 8).withPrevious(entry("brief", 4)),
+                        Change.delete(Key.of("old"), 8).withPrevious(entry("old", 2))));
         subscription.changed(
                 8,
                 List.of(Change.put(entry("a", 7))

@@ -24,7 +24,7 @@ final class ChangeTest {
                 .changed(Changes.of(9, List.of(change)));
 
         assertThat(typed).extracting(TypedChange::expired).containsExactly(expired);
-        assertThat(change.replacing(null))
+        assertThat(PreviousEntries.set(change, null))
                 .isEqualTo(Change.delete(Key.of("a"), 9))
                 .returns(expired, Change::expired);
     }

@@ -36,10 +36,10 @@ final class EventsFuzzTest implements FuzzTest {
         for (int partBytes : new int[] {1, 2, 7}) {
             assertThat(lines(input, partBytes)).isEqualTo(lines);
         }
-        for (Watched watched : List.of(
-                Watched.prefix(""),
-                Watched.prefix("").initial(),
-                Watched.key("a").from(5))) {
+        for (WatchRequest watched : List.of(
+                WatchRequest.prefix(""),
+                WatchRequest.prefix("").initial(),
+                WatchRequest.key(Key.of("a")).from(5))) {
             WatchCursor place = new WatchCursor(watched, new OncePerRevision());
             place.begin();
             for (String line : lines) {

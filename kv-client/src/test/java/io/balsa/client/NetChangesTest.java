@@ -215,7 +215,7 @@ final class NetChangesTest {
     @Test
     void slowListingIsAbandonedInTimeForTheStart() {
         ManualClock clock = new ManualClock();
-        NetChanges net = new NetChanges(ALL, plain, clock::nanoTime, Duration.ofSeconds(4));
+        NetChanges net = new NetChanges(WatchRequest.prefix(""), plain, clock::nanoTime, Duration.ofSeconds(4));
         net.changed(Changes.of(0, List.of(Change.put(KeyValue.of("a", "", 1)))));
         assertThat(net.nextRequest()).isNull();
 
@@ -288,7 +288,7 @@ final class NetChangesTest {
     }
 
     private NetChanges started() {
-        NetChanges net = new NetChanges(ALL, plain, () -> 0, Duration.ofSeconds(5));
+        NetChanges net = new NetChanges(WatchRequest.prefix(""), plain, () -> 0, Duration.ofSeconds(5));
         net.progress(1);
         return net;
     }

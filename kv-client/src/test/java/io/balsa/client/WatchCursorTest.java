@@ -14,7 +14,7 @@ final class WatchCursorTest {
 
     @Test
     void duplicateRevisionsAreDeliveredOnce() throws Exception {
-        WatchCursor place = begun(Watched.prefix(""), -1);
+        WatchCursor place = begun(WatchRequest.prefix(""), -1);
         progress(place, 57);
         put(place, 58, "a");
         put(place, 58, "a");
@@ -31,7 +31,7 @@ final class WatchCursorTest {
 
     @Test
     void incompleteRevisionIsNeverDelivered() throws Exception {
-        WatchCursor place = begun(Watched.prefix("").from(58), 58);
+        WatchCursor place = begun(WatchRequest.prefix("").from(58), 58);
         putMore(place, 58, "a");
         assertThatThrownBy(() -> put(place, 59, "b")).isInstanceOf(IOException.class);
         assertThat(place.begin()).isEqualTo(58);
@@ -48,14 +48,14 @@ final class WatchCursorTest {
     /** Before its first progress, a watch that begins now knows its place by the first change. */
     @Test
     void watchResumesAtItsFirstRevisionIfThatWasOnlyPartlyReceived() throws Exception {
-        WatchCursor place = begun(Watched.prefix(""), -1);
+        WatchCursor place = begun(WatchRequest.prefix(""), -1);
         putMore(place, 58, "a");
         assertThat(place.begin()).isEqualTo(58);
     }
 
     @Test
     void listenerGetsAResetEventBeforeNewEventsWhenTheWatchRevisionWasCompacted() throws Exception {
-        WatchCursor place = begun(Watched.prefix("").from(12), 12);
+        WatchCursor place = begun(WatchRequest.prefix("").from(12), 12);
         take(place, "{\"type\":\"compacted\",\"oldest\":50}");
         assertThat(heard.all()).isEmpty();
         progress(place, 57);
@@ -70,7 +70,7 @@ final class WatchCursorTest {
     /** Another server may still know what the first one has lost. */
     @Test
     void watchResumesWithoutAResetIfTheNextServerStillHasTheCompactedRevision() throws Exception {
-        WatchCursor place = begun(Watched.prefix("").from(12), 12);
+        WatchCursor place = begun(WatchRequest.prefix("").from(12), 12);
         take(place, "{\"type\":\"compacted\",\"oldest\":50}");
         assertThat(place.begin()).isEqualTo(12);
         put(place, 12, "a");
@@ -80,7 +80,7 @@ final class WatchCursorTest {
     /** After a loss the store may be another one, whose revisions are smaller. */
     @Test
     void watchAcceptsRevisionsBelowItsStartRevisionAfterACompactedEvent() throws Exception {
-        WatchCursor place = begun(Watched.prefix("").from(1_000), 1_000);
+        WatchCursor place = begun(WatchRequest.prefix("").from(1_000), 1_000);
         take(place, "{\"type\":\"compacted\",\"oldest\":1}");
         put(place, 7, "a");
         progress(place, 7);
@@ -90,7 +90,7 @@ final class WatchCursorTest {
 
     @Test
     void initialKeysAreAllDeliveredBeforeTheFirstProgressEvent() throws Exception {
-        WatchCursor place = begun(Watched.prefix("").initial(), -1);
+        WatchCursor place = begun(WatchRequest.prefix("").initial(), -1);
         putMore(place, 40, "a");
         putMore(place, 7, "b");
         place.deliverListing();
@@ -105,7 +105,7 @@ final class WatchCursorTest {
 
     @Test
     void disconnectDuringTheInitialSnapshotSendsAResetEventAndRestartsTheSnapshot() throws Exception {
-        WatchCursor place = begun(Watched.prefix("").initial(), -1);
+        WatchCursor place = begun(WatchRequest.prefix("").initial(), -1);
         putMore(place, 40, "a");
         assertThat(place.begin()).isEqualTo(-1);
         putMore(place, 40, "a");
@@ -124,7 +124,7 @@ final class WatchCursorTest {
     /** The last key may have been deleted since: nothing follows, and yet the listener has to hear of it. */
     @Test
     void disconnectDuringTheInitialSnapshotSendsAResetEventEvenIfNoKeysRemain() throws Exception {
-        WatchCursor place = begun(Watched.prefix("").initial(), -1);
+        WatchCursor place = begun(WatchRequest.prefix("").initial(), -1);
         putMore(place, 40, "a");
         place.deliverListing();
         place.begin();
@@ -134,7 +134,7 @@ final class WatchCursorTest {
 
     @Test
     void watchDeliversANewInitialSnapshotAfterItsRevisionWasCompacted() throws Exception {
-        WatchCursor place = begun(Watched.prefix("").initial().from(12), 12);
+        WatchCursor place = begun(WatchRequest.prefix("").initial().from(12), 12);
         put(place, 12, "a");
         take(place, "{\"type\":\"compacted\",\"oldest\":50}");
         putMore(place, 7, "b");
@@ -144,7 +144,7 @@ final class WatchCursorTest {
         assertThat(place.begin()).isEqualTo(61);
     }
 
-    private WatchCursor begun(Watched what, long from) {
+    private WatchCursor begun(WatchRequest what, long from) {
         WatchCursor place = new WatchCursor(what, heard);
         assertThat(place.begin()).isEqualTo(from);
         return place;

@@ -384,7 +384,7 @@ final class WatchTest {
         client.parts
                 .watches()
                 .open(
-                        Watched.key("a"),
+                        WatchRequest.key(Key.of("a")),
                         new WatchListener() {
                             @Override
                             public void changed(Changes changes) {}

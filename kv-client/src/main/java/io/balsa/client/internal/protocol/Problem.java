@@ -30,6 +30,8 @@ public record Problem(
     public static final String UNAUTHENTICATED = "unauthenticated";
     public static final String FORBIDDEN = "forbidden";
     public static final String HISTORY_OFF = "history_off";
+    /** The client's own code for a watch that cannot bridge a gap. */
+    public static final String CHANGES_MISSED = "changes_missed";
 
     /**
      * Parses a response. Anything but a problem document yields an empty code and an unknown outcome. So does a document
