@@ -1633,6 +1633,11 @@ public final class BalsaClient implements AutoCloseable {
         parts.close();
     }
 
+    /** Commits a transaction that is already JSON. {@code JsonTxn} finds this method by its name. */
+    byte[] commitJson(byte[] request, CallOption... options) {
+        return calls.await(TxnCalls.commit(request, resolve(options)));
+    }
+
     private Call<PutResult> putCall(String verb, Key key, byte[] body, Precondition condition, CallOption... given) {
         return KeyCalls.put(verb, key, body, condition, resolve(given));
     }

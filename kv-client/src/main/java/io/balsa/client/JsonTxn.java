@@ -1,11 +1,13 @@
 package io.balsa.client;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+
 /**
- * Sends a transaction that is already JSON, for {@code balsa txn}. It is not a part of the API.
- *
- * @hidden
+ * Sends a transaction that is already JSON, for {@code balsa txn}. It uses a method handle, because any method of
+ * {@link BalsaClient} that another package could call directly would be a part of the API.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know this standard tag.
 public final class JsonTxn {
     private JsonTxn() {}
 
@@ -18,6 +20,17 @@ public final class JsonTxn {
      * @return the body of the response
      */
     public static byte[] commit(BalsaClient client, byte[] request, CallOption... options) {
-        return client.calls.await(TxnCalls.commit(request, client.resolve(options)));
+        try {
+            MethodHandle commit = MethodHandles.privateLookupIn(BalsaClient.class, MethodHandles.lookup())
+                    .findVirtual(
+                            BalsaClient.class,
+                            "commitJson",
+                            MethodType.methodType(byte[].class, byte[].class, CallOption[].class));
+            return (byte[]) commit.invokeExact(client, request, options);
+        } catch (RuntimeException | Error failure) {
+            throw failure;
+        } catch (Throwable impossible) {
+            throw new LinkageError("BalsaClient has no method commitJson", impossible);
+        }
     }
 }

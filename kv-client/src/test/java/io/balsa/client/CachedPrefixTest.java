@@ -84,7 +84,7 @@ final class CachedPrefixTest {
         CachedPrefix cached = opened(client.cached("app/"));
         assertThat(cached.snapshot()).hasSize(1);
 
-        RoutingInternals.replaceCluster(client.parts.watches().endpoints);
+        RoutingInternals.replaceCluster(client.calls.endpoints());
         client.parts.watches().clusterReplaced();
 
         assertThat(cached.await(60, LONG)).isTrue();

@@ -71,8 +71,9 @@ final class CallbackExecutorTest {
     @Test
     void blockingCallOnTheEventLoopIsRejectedWithoutSending() throws Exception {
         try (BalsaClient client = builder().callbackExecutor(Runnable::run).build()) {
-            var onIoThread = client.calls
-                    .startInternal(KeyCalls.get(Key.of("first"), client.calls.defaults()))
+            var onIoThread = ClientInternals.calls(client)
+                    .startInternal(KeyCalls.get(
+                            Key.of("first"), ClientInternals.calls(client).defaults()))
                     .thenApply(found -> catchThrowable(() -> client.put("second", "v")));
             attached.release();
             Throwable refused = onIoThread.get();

@@ -8,6 +8,7 @@ import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.routing.StatusCheck;
 import io.balsa.client.internal.support.Scheduler;
+import java.io.IOException;
 
 /** What tests in other packages need of a client beyond its API. */
 public final class ClientInternals {
@@ -33,10 +34,22 @@ public final class ClientInternals {
 
     /** Returns the number of requests that await a response, without watches and long polls. */
     public static int requestsInFlight(BalsaClient client) {
-        return client.parts.watches().transport.inFlight();
+        return client.calls.transport().inFlight();
     }
 
     static BalsaClient client(ClientParts parts) {
         return new BalsaClient(parts);
+    }
+
+    static ClientParts parts(BalsaClient client) {
+        return client.parts;
+    }
+
+    static Calls calls(BalsaClient client) {
+        return client.calls;
+    }
+
+    static TxnResult readResult(HttpTransport.Reply reply, Txn txn) throws IOException {
+        return TxnResponse.read(reply, txn.request, TxnResult::new);
     }
 }

@@ -120,7 +120,7 @@ final class ConsistentListingTest {
 
     @Test
     void memoryLimitCoversThePagesOnlyWithoutABuffer() {
-        Calls calls = client.calls;
+        Calls calls = ClientInternals.calls(client);
         respond(page(5, "c", "a1", "b1"), page(5, "", "c1"));
         assertThatThrownBy(new ConsistentListing(calls, ListQuery.all(), calls.defaults(), null, 200)::read)
                 .isInstanceOfSatisfying(

@@ -41,7 +41,7 @@ final class DeadlineSupervisionTest {
     }
 
     private void blockTimer(BalsaClient client) {
-        var unused = client.parts.leases().schedule(Duration.ZERO, testEnded::join);
+        var unused = ClientInternals.parts(client).leases().schedule(Duration.ZERO, testEnded::join);
     }
 
     @Test

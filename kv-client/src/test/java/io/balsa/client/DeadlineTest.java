@@ -243,8 +243,9 @@ final class DeadlineTest {
                         .inFlightMax(1)
                         .build()) {
             var first = client.putAsync("a", "v");
-            var failure =
-                    catchThrowableOfType(NotAppliedException.class, () -> client.calls.join(client.putAsync("b", "v")));
+            var failure = catchThrowableOfType(
+                    NotAppliedException.class,
+                    () -> ClientInternals.calls(client).join(client.putAsync("b", "v")));
             assertThat(failure.code()).isEqualTo("client_busy");
             assertThat(failure).hasMessageContaining("1 call").hasMessageContaining("inFlightMax");
             Socket cancelled = awaitRequest(hole);
@@ -288,7 +289,7 @@ final class DeadlineTest {
                         .build()) {
 
             CountDownLatch blocked = new CountDownLatch(1);
-            client.parts.leases().schedule(Duration.ZERO, () -> {
+            ClientInternals.parts(client).leases().schedule(Duration.ZERO, () -> {
                 blocked.countDown();
                 awaitQuietly(release);
             });

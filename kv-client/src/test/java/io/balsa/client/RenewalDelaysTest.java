@@ -35,8 +35,9 @@ final class RenewalDelaysTest extends BatchFixture {
                 .client(server.url())
                 .connectionsPerEndpointMax(1)
                 .build()) {
-            var slow = client.calls
-                    .startInternal(KeyCalls.get(Key.of("k"), client.calls.defaults()))
+            var slow = ClientInternals.calls(client)
+                    .startInternal(KeyCalls.get(
+                            Key.of("k"), ClientInternals.calls(client).defaults()))
                     .thenRun(decoding::acquireUninterruptibly);
             awaitInFlight(slow);
             assertThat(renew(client, 7).get().id()).isEqualTo(7);
@@ -86,7 +87,8 @@ final class RenewalDelaysTest extends BatchFixture {
     }
 
     private static CompletableFuture<LeaseCalls.Granted> renew(BalsaClient client, long lease) {
-        return client.calls.startInternal(
-                LeaseCalls.keepAlive(lease, client.calls.defaults().withDeadline(Duration.ofHours(1))));
+        return ClientInternals.calls(client)
+                .startInternal(LeaseCalls.keepAlive(
+                        lease, ClientInternals.calls(client).defaults().withDeadline(Duration.ofHours(1))));
     }
 }

@@ -42,7 +42,7 @@ final class ResponsesFuzzTest implements FuzzTest {
             reply -> AccessResponses.token(reply, "app"),
             reply -> AccessResponses.items(reply, AccessResponses::role),
             reply -> AccessResponses.items(reply, AccessResponses::user),
-            reply -> TxnResponse.read(reply, TXN.request, TxnResult::new));
+            reply -> ClientInternals.readResult(reply, TXN));
 
     @Override
     public List<byte[]> examples() {

@@ -30,8 +30,8 @@ final class SuspendTest {
     SuspendTest() throws Exception {
         SuspendAwareClock clock = new SuspendAwareClock(() -> System.currentTimeMillis() + jumpMillis.get());
         timer = new TimerThread(clock);
-        supervisor = new Supervisor(timer, client.parts.watches().threads);
-        Leases leases = new Leases(client.calls, timer, Runnable::run, Observers.NONE, supervisor);
+        supervisor = new Supervisor(timer, ClientInternals.parts(client).watches()::run);
+        Leases leases = new Leases(ClientInternals.calls(client), timer, Runnable::run, Observers.NONE, supervisor);
         lease = leases.startRenewing(
                 new LeaseCalls.Granted(7, Duration.ofHours(1)),
                 Endpoints.only(Endpoint.parse("http://unused.invalid")).cluster(),
