@@ -1,5 +1,8 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.request.AccessCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,9 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.recipe.BarrierParty;
+import io.balsa.client.internal.recipe.Participants;
+import io.balsa.client.internal.recipe.Waiter;
 import io.balsa.client.internal.support.OneLine;
 import java.time.Duration;
 import java.util.Objects;

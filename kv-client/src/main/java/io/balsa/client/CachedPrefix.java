@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.cache.PrefixCache;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.NavigableMap;

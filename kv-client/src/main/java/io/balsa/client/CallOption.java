@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.protocol.Fence;
 import io.balsa.client.internal.protocol.IdempotencyKey;
 import io.balsa.client.internal.protocol.Lifetime;

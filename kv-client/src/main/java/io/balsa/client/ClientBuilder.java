@@ -1,5 +1,9 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Callbacks;
+import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HostResolver;

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.watch.NetChanges;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,13 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.lock.Locks;
+import io.balsa.client.internal.recipe.Campaign;
+import io.balsa.client.internal.recipe.HolderWatch;
+import io.balsa.client.internal.recipe.StepDown;
+import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.recipe.ReadWriteQueue;
 import java.time.Duration;
 
 /**

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.ExceptionFactory;
 import io.balsa.client.internal.protocol.Problem;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.recipe.HealthMonitor;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,6 +1,10 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.ReadSeries;
 import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.request.HistoryCalls;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.recipe.Campaign;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.recipe.RegisteredKey;
 import java.util.Optional;
 
 /**

@@ -1,5 +1,10 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.ReadSeries;
+import io.balsa.client.internal.request.HistoryCalls;
+import io.balsa.client.internal.request.KeyCalls;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;

@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.recipe.SemaphoreQueue;
 import java.time.Duration;
 
 /**

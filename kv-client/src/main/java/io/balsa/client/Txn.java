@@ -1,6 +1,9 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.TxnComparison;
+import io.balsa.client.internal.protocol.TxnRequest;
+import io.balsa.client.internal.protocol.TxnStep;
 import io.balsa.client.internal.support.Utf8;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.TxnComparison;
+
 /**
  * An immutable condition in a transaction. The static methods of {@link Txn} create conditions that test one key for
  * equality, and the methods here modify them: {@code modRevision("config/", 58).less().forPrefix()}. Values are

@@ -1,5 +1,7 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.TxnStep;
+
 /** An immutable operation in a transaction. The static methods of {@link Txn} create operations. */
 public final class TxnOperation {
     final TxnStep step;

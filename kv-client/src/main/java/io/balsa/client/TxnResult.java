@@ -1,5 +1,6 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.protocol.TxnStep;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

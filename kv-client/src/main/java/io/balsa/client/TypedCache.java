@@ -1,6 +1,9 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.cache.PrefixCache;
+import io.balsa.client.internal.cache.PreviousEntries;
 import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.watch.Watches;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;

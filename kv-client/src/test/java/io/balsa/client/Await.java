@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Waits for conditions that other threads bring about. */
-final class Await {
+public final class Await {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** Planted-bug runs lower this timeout, because they expect tests to fail. */
@@ -15,7 +15,7 @@ final class Await {
 
     private Await() {}
 
-    static void until(BooleanSupplier condition) {
+    public static void until(BooleanSupplier condition) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_MAX);
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime() - end)
@@ -26,7 +26,7 @@ final class Await {
     }
 
     /** Sleeps for 400 ms, before a test asserts that something did not happen. */
-    static void gracePeriod() {
+    public static void gracePeriod() {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(400);
         while (System.nanoTime() - end < 0) {
             LockSupport.parkNanos(POLL_NANOS);

@@ -28,12 +28,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass(name = "write sessions: {0}")
 @ValueSource(booleans = {true, false})
-abstract class BatchFixture {
+public abstract class BatchFixture {
     static final String WRITTEN =
             "{\"status\":200,\"key\":\"k\",\"version\":2,\"createRevision\":1,\"modRevision\":57}";
 
-    final CountDownLatch releaseFirst = new CountDownLatch(1);
-    final CountDownLatch firstArrived = new CountDownLatch(1);
+    public final CountDownLatch releaseFirst = new CountDownLatch(1);
+    public final CountDownLatch firstArrived = new CountDownLatch(1);
     final List<AutoCloseable> opened = new ArrayList<>();
 
     /** Loads the client's classes. On a busy machine, that could make a test's first request look stalled. */
@@ -57,7 +57,7 @@ abstract class BatchFixture {
     }
 
     /** Waits until the server has received the call's request, and asserts that the call is still pending. */
-    void awaitInFlight(CompletableFuture<?> call) throws InterruptedException {
+    public void awaitInFlight(CompletableFuture<?> call) throws InterruptedException {
         awaitInFlight(call, firstArrived);
     }
 
@@ -66,7 +66,7 @@ abstract class BatchFixture {
         assertThat(call).isNotDone();
     }
 
-    static void awaitQuietly(CountDownLatch latch) {
+    public static void awaitQuietly(CountDownLatch latch) {
         try {
             assertThat(latch.await(20, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException interrupted) {
@@ -74,7 +74,7 @@ abstract class BatchFixture {
         }
     }
 
-    static <E extends Throwable> E failure(Class<E> type, CompletableFuture<?> call) {
+    public static <E extends Throwable> E failure(Class<E> type, CompletableFuture<?> call) {
         var wrapped = catchThrowableOfType(CompletionException.class, call::join);
         assertThat(wrapped).isNotNull();
         assertThat(wrapped.getCause()).isExactlyInstanceOf(type);
@@ -109,7 +109,7 @@ abstract class BatchFixture {
      * Starts a server that delays its first response until {@link #releaseFirst} opens, and uses {@code next} for the
      * rest.
      */
-    FakeServer serverHoldingFirstResponse(FakeServer.Script next) throws Exception {
+    public FakeServer serverHoldingFirstResponse(FakeServer.Script next) throws Exception {
         return serverHoldingFirstResponse(firstArrived, releaseFirst, next);
     }
 
@@ -126,13 +126,13 @@ abstract class BatchFixture {
         });
     }
 
-    FakeServer server(FakeServer.Script script) throws Exception {
+    public FakeServer server(FakeServer.Script script) throws Exception {
         FakeServer server = new FakeServer(script);
         opened.add(server);
         return server;
     }
 
-    BalsaClient client(String... urls) {
+    public BalsaClient client(String... urls) {
         BalsaClient client = BalsaClient.builder()
                 .endpoints(urls)
                 .writeSessions(usesSessions)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Request;
 import io.balsa.client.FakeServer.Response;
-import io.balsa.client.internal.call.BatchLane;
+import io.balsa.client.internal.batch.BatchLane;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.write.ServerFeatures;
 import java.time.Duration;

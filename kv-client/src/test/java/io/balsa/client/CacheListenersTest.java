@@ -3,6 +3,9 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.client.internal.cache.CacheSubscription;
+import io.balsa.client.internal.watch.RetryingListener;
+import io.balsa.client.internal.watch.WatchRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

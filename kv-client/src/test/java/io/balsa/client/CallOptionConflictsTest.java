@@ -10,7 +10,10 @@ import static io.balsa.client.CallOption.ttl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.request.LeaseCalls;
+import io.balsa.client.internal.request.MemberCalls;
 import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

@@ -2,6 +2,7 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.internal.cache.PreviousEntries;
 import io.balsa.client.internal.protocol.WatchEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

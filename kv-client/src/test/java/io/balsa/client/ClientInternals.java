@@ -1,8 +1,12 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.Invocation;
 import io.balsa.client.internal.net.HostResolver;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
+import io.balsa.client.internal.protocol.TxnResponse;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.RetryPacer;
@@ -14,7 +18,7 @@ import java.io.IOException;
 public final class ClientInternals {
     private ClientInternals() {}
 
-    static Invocation.Shared shared(Endpoints endpoints, HttpTransport transport, Scheduler clock) {
+    public static Invocation.Shared shared(Endpoints endpoints, HttpTransport transport, Scheduler clock) {
         return new Invocation.Shared(
                 new LeaderSearch(endpoints, transport, transport, clock, () -> true),
                 new StatusCheck(endpoints, transport, clock, Runnable::run),
@@ -37,19 +41,19 @@ public final class ClientInternals {
         return client.calls.transport().inFlight();
     }
 
-    static BalsaClient client(ClientParts parts) {
+    public static BalsaClient client(ClientParts parts) {
         return new BalsaClient(parts);
     }
 
-    static ClientParts parts(BalsaClient client) {
+    public static ClientParts parts(BalsaClient client) {
         return client.parts;
     }
 
-    static Calls calls(BalsaClient client) {
+    public static Calls calls(BalsaClient client) {
         return client.calls;
     }
 
-    static TxnResult readResult(HttpTransport.Reply reply, Txn txn) throws IOException {
+    public static TxnResult readResult(HttpTransport.Reply reply, Txn txn) throws IOException {
         return TxnResponse.read(reply, txn.request, TxnResult::new);
     }
 }

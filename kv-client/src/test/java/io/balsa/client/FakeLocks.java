@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A fake of the lock API for one lock. Its leases never expire; they must be revoked. */
-final class FakeLocks implements FakeServer.Script {
+public final class FakeLocks implements FakeServer.Script {
     private static final Pattern LEASE = Pattern.compile("/v1/leases/([0-9]+)(/keepalive)?.*");
     private static final Pattern NAME = Pattern.compile("/v1/locks(?:/|\\?name=)([^?&]*).*");
     private static final Pattern PLACE = Pattern.compile(".*[?&]place=([0-9]+).*[?&]wait=([0-9]+)ms.*");
@@ -22,12 +22,12 @@ final class FakeLocks implements FakeServer.Script {
     private long last = 100;
 
     /** Adds a new lease to the lock's queue, and returns its ID. */
-    synchronized long enqueue() {
+    public synchronized long enqueue() {
         queue.add(++last);
         return last;
     }
 
-    synchronized void revoke(long lease) {
+    public synchronized void revoke(long lease) {
         queue.remove(lease);
         notifyAll();
     }

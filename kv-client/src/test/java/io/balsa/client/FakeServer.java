@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * An HTTP server that sends scripted responses and records its requests. By default, it responds to status queries and
  * empty batches itself, offers write sessions, and does not record those requests.
  */
-final class FakeServer implements AutoCloseable {
+public final class FakeServer implements AutoCloseable {
     static final String BINARY_BATCH = "application/vnd.balsa.batch";
 
     private static final List<Socket> REFUSING = new CopyOnWriteArrayList<>();
@@ -41,7 +41,7 @@ final class FakeServer implements AutoCloseable {
     private volatile String role = "follower";
 
     /** Computes the response to a request. It may block. */
-    interface Script {
+    public interface Script {
         Response respond(Request request) throws Exception;
     }
 
@@ -51,7 +51,7 @@ final class FakeServer implements AutoCloseable {
      * @param target the raw path and query
      * @param body the text, or one character per byte of a binary batch
      */
-    record Request(String method, String target, String writeId, Map<String, String> headers, String body) {
+    public record Request(String method, String target, String writeId, Map<String, String> headers, String body) {
         boolean isStatus() {
             return target.equals("/v1/status");
         }
@@ -65,24 +65,24 @@ final class FakeServer implements AutoCloseable {
             return body.equals("#BB1\0\0\0\0") || body.equals("{\"operations\":[]}");
         }
 
-        String header(String name) {
+        public String header(String name) {
             return headers.getOrDefault(name.toLowerCase(Locale.ROOT), "");
         }
     }
 
     /** A scripted response. Status 0 closes the connection without responding. */
-    record Response(int status, Map<String, String> headers, String body) {
-        static Response json(int status, String body) {
+    public record Response(int status, Map<String, String> headers, String body) {
+        public static Response json(int status, String body) {
             return new Response(status, Map.of("Content-Type", "application/json"), body);
         }
 
         /** Returns an HTML page, as a server other than Balsa might. */
-        static Response html(int status) {
+        public static Response html(int status) {
             return new Response(status, Map.of("Content-Type", "text/html"), "<html>odd</html>");
         }
 
         /** Returns the status of a follower without a leader, which offers write sessions. */
-        static Response status(long since, String member) {
+        public static Response status(long since, String member) {
             return status("follower", since, member);
         }
 
@@ -92,11 +92,11 @@ final class FakeServer implements AutoCloseable {
                      "memberUrls":["%s"]}""".formatted(role, member)).with("Kv-Write-Since", String.valueOf(since));
         }
 
-        static Response written(long revision) {
+        public static Response written(long revision) {
             return json(200, "{\"key\":\"k\",\"version\":2,\"createRevision\":1,\"modRevision\":" + revision + "}");
         }
 
-        static Response found(String key, String value, long revision) {
+        public static Response found(String key, String value, long revision) {
             return json(
                     200,
                     "{\"key\":\"" + key + "\",\"value\":\"" + value
@@ -104,11 +104,11 @@ final class FakeServer implements AutoCloseable {
                             + "}");
         }
 
-        static Response redirect(String url) {
+        public static Response redirect(String url) {
             return problem(307, "not_leader", "not_applied", true).with("Location", url);
         }
 
-        static Response problem(int status, String code, String outcome, boolean retryable) {
+        public static Response problem(int status, String code, String outcome, boolean retryable) {
             return new Response(
                     status,
                     Map.of("Content-Type", "application/problem+json"),
@@ -116,22 +116,22 @@ final class FakeServer implements AutoCloseable {
                             + "\",\"retryable\":" + retryable + ",\"outcome\":\"" + outcome + "\",\"modRevision\":57}");
         }
 
-        static Response drop() {
+        public static Response drop() {
             return new Response(0, Map.of(), "");
         }
 
-        Response with(String name, String value) {
+        public Response with(String name, String value) {
             Map<String, String> more = new LinkedHashMap<>(headers);
             more.put(name, value);
             return new Response(status, more, body);
         }
     }
 
-    FakeServer(Script script) throws IOException {
+    public FakeServer(Script script) throws IOException {
         this(script, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
-    FakeServer(Script script, InetSocketAddress address) throws IOException {
+    public FakeServer(Script script, InetSocketAddress address) throws IOException {
         this(script, address, null);
     }
 
@@ -148,7 +148,7 @@ final class FakeServer implements AutoCloseable {
     }
 
     /** Passes status queries and empty batches to the script too. */
-    FakeServer scriptingEverything() {
+    public FakeServer scriptingEverything() {
         scriptsEverything = true;
         return this;
     }
@@ -159,26 +159,26 @@ final class FakeServer implements AutoCloseable {
         return this;
     }
 
-    void script(Script next) {
+    public void script(Script next) {
         script = next;
     }
 
-    List<Request> requests() {
+    public List<Request> requests() {
         return List.copyOf(requests);
     }
 
     /** Returns the requests except status queries, which the client sends whenever a call happens to be slow. */
-    List<Request> calls() {
+    public List<Request> calls() {
         return requests.stream()
                 .filter(request -> !request.isStatus() && !request.isProbe() && !request.isEmptyBatch())
                 .toList();
     }
 
-    String url() {
+    public String url() {
         return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + port();
     }
 
-    int port() {
+    public int port() {
         return server.getAddress().getPort();
     }
 
@@ -226,7 +226,7 @@ final class FakeServer implements AutoCloseable {
      * Returns a URL that refuses connections. An open connection holds its port, so that no server of a concurrent test gets
      * it. If the port were only bound, macOS would ignore connections instead.
      */
-    static String refusedUrl() throws IOException {
+    public static String refusedUrl() throws IOException {
         Socket socket = new Socket();
         REFUSING.add(socket);
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -238,11 +238,11 @@ final class FakeServer implements AutoCloseable {
     }
 
     /** Returns a socket whose connections succeed but never get a response. */
-    static ServerSocket blackHole() throws IOException {
+    public static ServerSocket blackHole() throws IOException {
         return new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
     }
 
-    static String url(ServerSocket socket) {
+    public static String url(ServerSocket socket) {
         return "http://127.0.0.1:" + socket.getLocalPort();
     }
 

@@ -17,18 +17,18 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP server that sends scripted watch streams. */
-final class FakeStream implements AutoCloseable {
+public final class FakeStream implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("fake-stream"));
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
 
     /** Writes one stream, which is closed when the method returns. */
-    interface Script {
+    public interface Script {
         void serve(String target, EventWriter out) throws Exception;
     }
 
-    final class EventWriter {
+    public final class EventWriter {
         private final OutputStream body;
 
         EventWriter(HttpExchange exchange) throws IOException {
@@ -45,34 +45,34 @@ final class FakeStream implements AutoCloseable {
             return this;
         }
 
-        EventWriter put(long revision, String key) throws IOException {
+        public EventWriter put(long revision, String key) throws IOException {
             return raw(putLine(revision, key, ""));
         }
 
         /** Sends a put event that is not the last of its revision. */
-        EventWriter putMore(long revision, String key) throws IOException {
+        public EventWriter putMore(long revision, String key) throws IOException {
             return raw(putLine(revision, key, ",\"more\":true"));
         }
 
-        EventWriter delete(long revision, String key) throws IOException {
+        public EventWriter delete(long revision, String key) throws IOException {
             return raw("{\"type\":\"delete\",\"revision\":" + revision + ",\"key\":\"" + key + "\"}\n");
         }
 
-        EventWriter progress(long revision) throws IOException {
+        public EventWriter progress(long revision) throws IOException {
             return raw("{\"type\":\"progress\",\"revision\":" + revision + "}\n");
         }
 
-        EventWriter compacted() throws IOException {
+        public EventWriter compacted() throws IOException {
             return raw("{\"type\":\"compacted\",\"oldest\":50}\n");
         }
 
         /** Blocks, keeping the stream open, until the server is closed. */
-        void hang() throws InterruptedException {
+        public void hang() throws InterruptedException {
             closing.await();
         }
     }
 
-    FakeStream(Script script) throws IOException {
+    public FakeStream(Script script) throws IOException {
         this(script, null);
     }
 
@@ -93,18 +93,18 @@ final class FakeStream implements AutoCloseable {
         server.start();
     }
 
-    static String putLine(long revision, String key, String more) {
+    public static String putLine(long revision, String key, String more) {
         return "{\"type\":\"put\",\"revision\":" + revision + ",\"key\":\"" + key + "\",\"value\":\"" + revision
                 + "\",\"encoding\":\"utf8\",\"version\":1,\"createRevision\":1,\"modRevision\":" + revision + more
                 + "}\n";
     }
 
     /** Returns the path and query of each request, in order. */
-    List<String> requests() {
+    public List<String> requests() {
         return List.copyOf(requests);
     }
 
-    String url() {
+    public String url() {
         return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:"
                 + server.getAddress().getPort();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.client.FakeServer.Response;
+import io.balsa.client.internal.request.KeyCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

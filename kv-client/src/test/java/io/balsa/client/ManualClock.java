@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ManualClock implements Scheduler {
     /** The longest delay between two attempts of a call. */
-    static final Duration BACKOFF_MAX = Duration.ofMillis(500);
+    public static final Duration BACKOFF_MAX = Duration.ofMillis(500);
 
     private record Task(long dueNanos, long sequence, Runnable action) {}
 
@@ -62,14 +62,14 @@ public final class ManualClock implements Scheduler {
     }
 
     /** Returns the remaining delay of each task, shortest first. */
-    synchronized List<Duration> delays() {
+    public synchronized List<Duration> delays() {
         return tasks.stream()
                 .map(task -> Duration.ofNanos(task.dueNanos() - nowNanos))
                 .toList();
     }
 
     /** Waits until a retry is scheduled, and returns its delay. The client must have no other short timer. */
-    Duration awaitBackoff() {
+    public Duration awaitBackoff() {
         Await.until(() -> delays().stream().anyMatch(delay -> delay.compareTo(BACKOFF_MAX) <= 0));
         return delays().get(0);
     }

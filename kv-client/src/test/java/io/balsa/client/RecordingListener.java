@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** A watch listener that records each callback as a short string. */
-final class RecordingListener implements WatchListener {
+public final class RecordingListener implements WatchListener {
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
 
     @Override
@@ -41,7 +41,7 @@ final class RecordingListener implements WatchListener {
     }
 
     /** Asserts that exactly these callbacks come next. */
-    void expect(String... texts) throws InterruptedException {
+    public void expect(String... texts) throws InterruptedException {
         for (String text : texts) {
             assertThat(calls.poll(20, TimeUnit.SECONDS)).isEqualTo(text);
         }
@@ -51,7 +51,7 @@ final class RecordingListener implements WatchListener {
         return String.valueOf(calls.poll(20, TimeUnit.SECONDS));
     }
 
-    List<String> all() {
+    public List<String> all() {
         return List.copyOf(calls);
     }
 }

@@ -2,12 +2,17 @@ package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Callbacks;
+import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.Precondition;
+import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.TimerThread;
@@ -23,18 +28,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /** A client's call path on one thread. The test advances its clock, and responds to each request that it sends. */
-final class ScriptedCalls implements AutoCloseable {
+public final class ScriptedCalls implements AutoCloseable {
     static final Duration DEADLINE = Duration.ofSeconds(4);
-    static final String FIRST = "http://first:1";
-    static final String SECOND = "http://second:1";
+    public static final String FIRST = "http://first:1";
+    public static final String SECOND = "http://second:1";
 
-    final ManualClock clock = new ManualClock();
-    final Endpoints endpoints;
-    final Calls calls;
-    final ClientParts parts;
+    public final ManualClock clock = new ManualClock();
+    public final Endpoints endpoints;
+    public final Calls calls;
+    public final ClientParts parts;
     private final Queue<Sent> unseen = new ConcurrentLinkedQueue<>();
 
-    ScriptedCalls(boolean usesSessions, String... urls) {
+    public ScriptedCalls(boolean usesSessions, String... urls) {
         endpoints = new Endpoints(Arrays.stream(urls).map(Endpoint::parse).toList(), false, true, clock::nanoTime);
         CallOptions defaults =
                 new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0, usesSessions);
@@ -54,7 +59,7 @@ final class ScriptedCalls implements AutoCloseable {
     }
 
     /** Returns a client of one server, perhaps a proxy, after its first write. Sessions have the log index 7. */
-    static ScriptedCalls warm(boolean usesSessions) {
+    public static ScriptedCalls warm(boolean usesSessions) {
         ScriptedCalls client = new ScriptedCalls(usesSessions, FIRST);
         var put = client.put("warm");
         if (usesSessions) {
@@ -65,30 +70,30 @@ final class ScriptedCalls implements AutoCloseable {
         return client;
     }
 
-    CompletableFuture<PutResult> put(String key, CallOption... options) {
+    public CompletableFuture<PutResult> put(String key, CallOption... options) {
         return calls.startBlocking(KeyCalls.put(
                 "put", Key.of(key), new byte[1], Precondition.NONE, CallOption.resolve(calls.defaults(), options)));
     }
 
-    CompletableFuture<Optional<KeyValue>> get(String key) {
+    public CompletableFuture<Optional<KeyValue>> get(String key) {
         return calls.startBlocking(KeyCalls.get(Key.of(key), calls.defaults()));
     }
 
-    void advanceMillis(long millis) {
+    public void advanceMillis(long millis) {
         for (long passed = 0; passed < millis; passed += 10) {
             clock.advance(Duration.ofMillis(10));
         }
     }
 
     /** Returns the oldest request that the test has not seen, whose target must start with {@code target}. */
-    Sent next(String target) {
+    public Sent next(String target) {
         Sent sent = Objects.requireNonNull(unseen.poll(), "no request was sent");
         assertThat(sent.target).startsWith(target);
         return sent;
     }
 
     /** Advances the clock until a request is sent, for at most a minute, and returns it like {@link #next}. */
-    Sent awaitNext(String target) {
+    public Sent awaitNext(String target) {
         for (int step = 0; step < 6_000 && unseen.isEmpty(); step++) {
             advanceMillis(10);
         }
@@ -96,7 +101,7 @@ final class ScriptedCalls implements AutoCloseable {
     }
 
     /** Returns all requests that the test has not seen. */
-    List<Sent> rest() {
+    public List<Sent> rest() {
         List<Sent> rest = List.copyOf(unseen);
         unseen.clear();
         return rest;
@@ -107,13 +112,13 @@ final class ScriptedCalls implements AutoCloseable {
         parts.close();
     }
 
-    final class Sent implements HttpTransport.Exchange {
-        final Endpoint endpoint;
-        final HttpTransport.Request request;
+    public final class Sent implements HttpTransport.Exchange {
+        public final Endpoint endpoint;
+        public final HttpTransport.Request request;
         private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
-        String target = "";
-        String body = "";
-        HttpTransport.Transfer transfer = HttpTransport.Transfer.SMALL;
+        public String target = "";
+        public String body = "";
+        public HttpTransport.Transfer transfer = HttpTransport.Transfer.SMALL;
 
         Sent(Endpoint endpoint, HttpTransport.Request request) {
             this.endpoint = endpoint;
@@ -121,13 +126,13 @@ final class ScriptedCalls implements AutoCloseable {
         }
 
         /** Returns the write ID's sequence number and log index as {@code 1@7}, or {@code none}. */
-        String id() {
+        public String id() {
             return target.contains("writeId")
                     ? target.replaceFirst(".*writeId=.{32}0{15}(.)0{15}(.)", "$1@$2")
                     : "none";
         }
 
-        void respond(FakeServer.Response response) {
+        public void respond(FakeServer.Response response) {
             if (response.status() == 0) {
                 reply.completeExceptionally(new TransportException("the connection was closed", true, null));
                 return;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.FakeServer.Response;
+import io.balsa.client.internal.call.Lifecycle;
+import io.balsa.client.internal.request.KeyCalls;
+import io.balsa.client.internal.watch.WatchRequest;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.call;
 
 import io.balsa.client.CallObserver;
+import io.balsa.client.internal.batch.Sender;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TransportException;

@@ -1,0 +1,67 @@
+package io.balsa.client.internal.assembly;
+
+import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.lease.Leases;
+import io.balsa.client.internal.lock.Locks;
+import io.balsa.client.internal.routing.ClusterSurvey;
+import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.Supervisor;
+import io.balsa.client.internal.watch.Watches;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Connects the parts of one client, and closes them in the right order. Thread-safe. */
+public final class ClientParts implements AutoCloseable {
+    private final Calls calls;
+    private final Supervisor supervisor;
+    private final Watches watches;
+    private final Leases leases;
+    private final Locks locks;
+
+    public ClientParts(Calls calls) {
+        this.calls = calls;
+        ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
+        this.supervisor = new Supervisor(calls.clock(), threads);
+        this.watches = new Watches(calls, threads, supervisor);
+        this.leases = new Leases(calls, calls.clock(), threads, calls.observers(), supervisor);
+        this.locks = new Locks(calls, leases);
+        Endpoints endpoints = calls.endpoints();
+        endpoints.onLeftBehind(watches::leave);
+        endpoints.onOtherCluster(
+                new ClusterSurvey(endpoints, calls.transport(), calls.clock(), this::clusterReplaced)::met);
+        calls.superviseBy(supervisor);
+    }
+
+    private void clusterReplaced() {
+        leases.clusterReplaced();
+        watches.clusterReplaced();
+    }
+
+    public Calls calls() {
+        return calls;
+    }
+
+    public Watches watches() {
+        return watches;
+    }
+
+    public Leases leases() {
+        return leases;
+    }
+
+    public Locks locks() {
+        return locks;
+    }
+
+    @Override
+    public void close() {
+        watches.beginClose();
+        calls.rejectWaiting();
+        leases.close(); // Waits for the revocations, which still need calls.
+        calls.rejectNew();
+        supervisor.close();
+        watches.close();
+        calls.close();
+    }
+}

@@ -1,0 +1,233 @@
+package io.balsa.client.internal.lease;
+
+import io.balsa.client.Lease;
+import io.balsa.client.LeaseLoss;
+import io.balsa.client.internal.call.Call;
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.Lifecycle;
+import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.request.LeaseCalls;
+import io.balsa.client.internal.routing.Cluster;
+import io.balsa.client.internal.routing.RetryPacer;
+import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.Supervisor;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Grants and tracks the leases that a client renews. Thread-safe. */
+public final class Leases implements AutoCloseable {
+    /** The TTL of locks, permits and registrations, unless the application sets one. */
+    public static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+
+    /** Up to this many leases can take turns on one connection. */
+    private static final int FEW_LEASES = 8;
+
+    private final Calls calls;
+    private final Scheduler timer;
+    private final Executor threads;
+    private final DaemonThreads namedThreads = new DaemonThreads("balsa");
+    private final Observers observers;
+    private final Supervisor supervisor;
+    private final Lifecycle lifecycle;
+    private final LeaseRevoker releases;
+    private final Set<RenewingLease> renewing = ConcurrentHashMap.newKeySet();
+    private volatile boolean releasesLocksOnClose;
+    private volatile CompletableFuture<?> latestRenewal = CompletableFuture.completedFuture(true);
+
+    /** {@code threads} runs application callbacks, which may block. */
+    public Leases(Calls calls, Scheduler timer, Executor threads, Observers observers, Supervisor supervisor) {
+        this.calls = calls;
+        this.timer = timer;
+        this.threads = threads;
+        this.observers = observers;
+        this.supervisor = supervisor;
+        this.lifecycle = calls.lifecycle();
+        this.releases = new LeaseRevoker(calls, timer, lifecycle);
+    }
+
+    public Lifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    public RetryPacer.Job newJob() {
+        return calls.pacer().new Job();
+    }
+
+    public LeaseRevoker releases() {
+        return releases;
+    }
+
+    public DaemonThreads namedThreads(String role, String election) {
+        return namedThreads.named(role + "-" + OneLine.of(election));
+    }
+
+    public Supervisor supervisor() {
+        return supervisor;
+    }
+
+    /** Returns the current time on the clock that measures lease expiry. */
+    public long nowNanos() {
+        return supervisor.nowNanos();
+    }
+
+    public Lease grant(Duration ttl, CallOptions options) {
+        return calls.await("lease", () -> grantRenewing(LeaseCalls.grant(ttl, options)));
+    }
+
+    public CompletableFuture<Lease> grantAsync(Duration ttl, CallOptions options) {
+        return this.<Lease>request(LeaseCalls.grant(ttl, options), this::asLease, Lease::close)
+                .start(calls::start);
+    }
+
+    /** Requests a lease on behalf of a blocking method. */
+    public CompletableFuture<RenewingLease> grantRenewing(Call<LeaseCalls.Granted> grant) {
+        return request(grant, this::asLease, Lease::close).start(calls::startBlocking);
+    }
+
+    /** Starts renewing an existing lease. */
+    public Lease adopt(long lease, CallOptions options) {
+        return calls.await("keepAlive " + lease, () -> adoption(lease, options).start(calls::startBlocking));
+    }
+
+    public CompletableFuture<Lease> adoptAsync(long lease, CallOptions options) {
+        return adoption(lease, options).start(calls::start);
+    }
+
+    private LeaseRequest<LeaseCalls.Granted, Lease> adoption(long lease, CallOptions options) {
+        // If the call is cancelled, only stop renewing: the lease belongs to another client.
+        return request(LeaseCalls.keepAlive(lease, options), this::asLease, RenewingLease::stopRenewing);
+    }
+
+    private RenewingLease asLease(RenewingLease lease) {
+        return observed(LeaseLoss.Kind.LEASE, "", lease);
+    }
+
+    private <T> LeaseRequest<LeaseCalls.Granted, T> request(
+            Call<LeaseCalls.Granted> call, Function<RenewingLease, T> wrap, Consumer<RenewingLease> unwanted) {
+        return new LeaseRequest<>(this, call, Function.identity(), wrap, unwanted);
+    }
+
+    /**
+     * Starts renewing a lease. If this method throws, the lease is not renewed.
+     *
+     * @param requestedAtNanos when the first request for the lease was sent
+     */
+    public RenewingLease startRenewing(LeaseCalls.Granted granted, Cluster grantor, long requestedAtNanos) {
+        return startRenewing(new RenewingLease(granted, grantor, requestedAtNanos, this));
+    }
+
+    public RenewingLease startRenewing(RenewingLease lease) {
+        try {
+            supervisor.add(lease);
+            renewing.add(lease);
+            lease.scheduleRenewal(false);
+        } catch (RuntimeException | Error failure) {
+            lease.stopRenewing();
+            throw failure;
+        }
+        if (lifecycle.isClosed()) {
+            lose(lease);
+        }
+        lease.loseIfClusterReplaced();
+        return lease;
+    }
+
+    /**
+     * Makes {@code lease} report its loss to the observers, unless the client is closing, and returns it.
+     *
+     * @param name the name to report, or empty to use the lease ID
+     */
+    public RenewingLease observed(LeaseLoss.Kind kind, String name, RenewingLease lease) {
+        if (kind == LeaseLoss.Kind.LEADERSHIP) {
+            lease.forLeadership();
+        }
+        if (!observers.isEmpty()) {
+            lease.beforeLost(why -> {
+                if (!lifecycle.isClosed()) {
+                    observers.lost(new LeaseLoss(kind, name.isEmpty() ? String.valueOf(lease.id()) : name, why));
+                }
+            });
+        }
+        return lease;
+    }
+
+    private static void lose(RenewingLease lease) {
+        lease.lose("the client was closed");
+    }
+
+    /** Notes that the servers have revoked a lease, so that closing it sends no second request. */
+    public void revoked(long id) {
+        renewing.stream().filter(lease -> lease.id() == id).forEach(RenewingLease::markGone);
+    }
+
+    public void clusterReplaced() {
+        renewing.forEach(RenewingLease::loseIfClusterReplaced);
+    }
+
+    void ended(RenewingLease lease) {
+        renewing.remove(lease);
+    }
+
+    public TimeLimit limit(Duration wait) {
+        return new TimeLimit(wait, timer::nanoTime);
+    }
+
+    public Runnable schedule(Duration time, Runnable task) {
+        return timer.arm(time, task);
+    }
+
+    public void runCallback(Runnable callback) {
+        try {
+            threads.execute(callback);
+        } catch (RejectedExecutionException late) {
+            callback.run(); // The client is closed, so no application callback has been attached yet.
+        }
+    }
+
+    public CompletableFuture<LeaseCalls.Granted> renew(
+            long lease, Cluster grantor, Duration deadline, RetryPacer.Job job) {
+        CompletableFuture<LeaseCalls.Granted> renewal =
+                calls.startInternal(LeaseCalls.keepAlive(lease, calls.defaults().withDeadline(deadline))
+                        .onlyIn(grantor)
+                        .pacedBy(job));
+        latestRenewal = renewal;
+        return renewal;
+    }
+
+    /** Returns whether a renewal would now need a second connection, although the client's few leases could share one. */
+    boolean wouldRenewalsOverlap() {
+        return !latestRenewal.isDone() && renewing.size() <= FEW_LEASES;
+    }
+
+    public void releaseLocksOnClose(boolean enabled) {
+        releasesLocksOnClose = enabled;
+    }
+
+    /**
+     * Marks all open leases as lost. By default they are left to expire, because their holders may still be working.
+     */
+    @Override
+    public void close() {
+        lifecycle.cancelAll();
+        for (RenewingLease lease : renewing) {
+            lose(lease);
+            if (releasesLocksOnClose && lease.isOfLockOrPermit()) {
+                lease.close();
+            }
+        }
+        calls.pacer().succeeded(); // Gives the pending revocations a last attempt.
+        if (!calls.isIoThread(Thread.currentThread())) {
+            lifecycle.awaitCleanup();
+        }
+    }
+}

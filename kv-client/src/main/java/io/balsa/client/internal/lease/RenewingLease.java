@@ -1,0 +1,541 @@
+package io.balsa.client.internal.lease;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.Lease;
+import io.balsa.client.internal.call.Call;
+import io.balsa.client.internal.call.RecipeFailures;
+import io.balsa.client.internal.protocol.Problem;
+import io.balsa.client.internal.request.LeaseCalls;
+import io.balsa.client.internal.routing.Cluster;
+import io.balsa.client.internal.routing.RetryPacer;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Supervisor;
+import io.balsa.client.internal.support.Tenure;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lease that is renewed in the background. Each renewal sets a timer for the next. Independently, the
+ * {@link Supervisor} restarts overdue renewals, detects the loss, and retries reporting it until that succeeds.
+ *
+ * <pre>
+ *   sent       1/4          2/4                2/3              full TTL
+ *    |──────────|────────────|──────────────────|─────────────────────|
+ *    renewed    next renewal, retried           considered lost       the servers may expire it
+ *               with backoff while it fails
+ * </pre>
+ *
+ * <p>The servers count the TTL from when the leader logged the renewal, and the client from when it sent it, which is
+ * earlier. The client therefore considers the lease lost before the servers expire it, even if the clock rates differ
+ * by 10%.
+ *
+ * <p>That loss is final, because it makes the lease's user stop acting. A waiter or a registration does not act, so its
+ * lease is {@linkplain #makeResumable resumable}: it is merely not alive until a renewal succeeds again.
+ */
+public final class RenewingLease extends Supervisor.Task implements Lease {
+    /**
+     * The maximum timeout of one renewal request. Waiting longer would gain little, because the client counts the
+     * renewed TTL from when it sent the request.
+     */
+    private static final long CALL_NANOS_MAX = Duration.ofSeconds(5).toNanos();
+
+    /** The longest time between a waiter's renewals, which also show whether its wait is at a server that responds. */
+    private static final long WAITER_PERIOD_NANOS_MAX = Duration.ofMillis(3_750).toNanos();
+
+    /** A preallocated loss reason, usable when the heap is full. {@link #reason} adds the details later. */
+    private static final String NOT_RENEWED = "the lease was not renewed";
+
+    private static final String CLOSED = "it was closed";
+
+    /**
+     * The client's supervisor thread restarts a renewal or a lease-loss notification that is overdue. This is the
+     * longest that it waits before trying again.
+     */
+    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(1).toNanos();
+
+    private final long id;
+    private final Cluster grantor;
+    private final long quarterNanos;
+    /** How long the client trusts the lease after a renewal: two thirds of the TTL. */
+    private final long aliveNanos;
+
+    private final Leases leases;
+    private final RetryPacer.Job job;
+    private final CompletableFuture<String> lost = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> stepDownRequest = new CompletableFuture<>();
+    private volatile Consumer<String> beforeLost = why -> {};
+    private volatile @Nullable String lock;
+    private volatile boolean isLeadership;
+    private volatile boolean wasHeld;
+    private volatile boolean areObserversNotified;
+
+    // Guarded by this.
+    /** When the last successful renewal was sent. */
+    private long renewedAtNanos;
+
+    /** Is told the result of each renewal while the lease is resumable, and is null otherwise. */
+    private @Nullable RenewalListener resumer;
+
+    private String lastFailure = "";
+    private Runnable disarm = () -> {};
+    /** The reason why the lease is lost or closed, or null while it is alive. */
+    private @Nullable String endReason;
+
+    /** When the next renewal is due; while one is in flight, its deadline. */
+    private long renewAtNanos;
+    /** The earliest time at which the supervisor may restart an overdue renewal or loss report. */
+    private long repairAtNanos;
+
+    private boolean isLost;
+    /** Whether the lease was already lost at the supervisor's previous tick. */
+    private boolean isLossOverdue;
+
+    private boolean isReporting;
+    private @Nullable Thread worker;
+
+    private @Nullable ReleaseReason releaseReason;
+    private boolean isClosed;
+    /** Whether the servers have reported that the lease no longer exists. */
+    private boolean isGone;
+
+    /** Follows the renewals of a resumable lease. */
+    public interface RenewalListener {
+        /** Reports a renewal if {@code failure} is null, and otherwise why the lease is not alive. Must not block. */
+        void renewalEnded(@Nullable Throwable failure);
+    }
+
+    /** Creates a lease whose TTL counts from {@code grantedAtNanos}, the time at which it was requested. */
+    public RenewingLease(LeaseCalls.Granted granted, Cluster grantor, long grantedAtNanos, Leases leases) {
+        this.grantor = grantor;
+        this.id = granted.id();
+        this.quarterNanos = granted.ttl().toNanos() / 4;
+        this.aliveNanos = granted.ttl().toNanos() / 3 * 2;
+        this.leases = leases;
+        this.renewedAtNanos = grantedAtNanos;
+        this.renewAtNanos = grantedAtNanos + quarterNanos;
+        this.repairAtNanos = grantedAtNanos;
+        this.job = leases.newJob();
+    }
+
+    /** Keeps renewing this lease after its time has run out, for as long as the servers have it. */
+    public synchronized RenewingLease makeResumable(RenewalListener listener) {
+        resumer = listener;
+        return this;
+    }
+
+    /** Returns whether the lease is lost or closed. Until then, a resumable lease can become alive again. */
+    public synchronized boolean hasEnded() {
+        return !isAlive() && endReason != null;
+    }
+
+    synchronized void scheduleRenewal(boolean isEarly) {
+        long period = resumer != null && lock != null ? Math.min(quarterNanos, WAITER_PERIOD_NANOS_MAX) : quarterNanos;
+        renewIn(period - (isEarly ? period / 8 : 0) - (leases.nowNanos() - renewedAtNanos));
+    }
+
+    /** Lets the lease expire without reporting a loss. It can still be closed. Takes effect even with a full heap. */
+    public void stopRenewing() {
+        synchronized (this) {
+            if (endReason != null) {
+                return;
+            }
+            endReason = CLOSED;
+            leases.supervisor().remove(this);
+            disarm.run();
+        }
+        leases.ended(this);
+    }
+
+    /**
+     * Sets the thread to interrupt when the lease is lost or another thread closes it, or null for none. Interrupts it
+     * now if the lease is already lost.
+     */
+    public synchronized void interruptOnLoss(@Nullable Thread thread) {
+        worker = thread;
+        if (isLost) {
+            interruptWorker();
+        }
+    }
+
+    private synchronized void interruptWorker() {
+        Thread thread = worker;
+        if (thread != null) {
+            thread.interrupt();
+            worker = null;
+        }
+    }
+
+    /**
+     * Marks an expired lease as lost, without allocating. The next call, one supervisor tick later, interrupts the
+     * thread that uses the lease. The interrupt does not wait for {@link #lost} to complete, which a slow listener or a
+     * full heap can delay.
+     */
+    @Override
+    protected synchronized void enforce(long nowNanos) {
+        if (isLossOverdue) {
+            interruptWorker();
+        }
+        if (endReason == null && resumer == null && nowNanos - renewedAtNanos >= aliveNanos) {
+            markLost(NOT_RENEWED);
+        }
+        isLossOverdue = isLost;
+    }
+
+    /** Restarts an overdue renewal or loss report, including after a machine suspend, during which timers stop. */
+    @Override
+    protected synchronized void repair(long nowNanos) {
+        if (nowNanos - repairAtNanos < 0) {
+            return;
+        }
+        if (isLost && !isReporting) {
+            leases.supervisor().execute(this::reportLoss);
+            repairAtNanos = nowNanos + RETRY_NANOS_MAX;
+        } else if (endReason == null && nowNanos - renewAtNanos > Supervisor.TICK_NANOS) {
+            leases.schedule(Duration.ZERO, this::renew);
+            repairAtNanos = nowNanos + Math.min(quarterNanos / 4, RETRY_NANOS_MAX);
+        }
+    }
+
+    /** Associates this lease with a lock, for {@link LeaseRevoker#pending}. */
+    public RenewingLease forLock(String name) {
+        lock = name;
+        return this;
+    }
+
+    /**
+     * Marks this lease as belonging to a leader election. Closing the client does not release such a lease; the
+     * election releases it once the leader's task has returned.
+     */
+    void forLeadership() {
+        isLeadership = true;
+    }
+
+    /** Notes that the client has learned that this lease holds its lock. */
+    public void markHeld() {
+        wasHeld = true;
+    }
+
+    /** Makes any later loss final, so that the lease's user may act. Returns false, and does nothing, unless it is alive. */
+    public synchronized boolean beginActing() {
+        boolean isAlive = isAlive();
+        resumer = isAlive ? null : resumer;
+        return isAlive;
+    }
+
+    boolean isOfLockOrPermit() {
+        return lock != null && !isLeadership;
+    }
+
+    /**
+     * Marks the due renewal as started, and returns its deadline. Returns 0 if none is due, for example because the
+     * timer and the supervisor both triggered the same renewal and one of them has already started it.
+     */
+    private synchronized long beginRenewal(long nowNanos) {
+        if (hasEnded() || nowNanos - renewAtNanos < 0) {
+            return 0;
+        }
+        // A holder must retry before its loss, and other leases before the servers expire them after an outage.
+        long holderPauseNanos = Math.min(quarterNanos / 4, Math.max(leftNanos(), CALL_NANOS_MAX) / 10);
+        job.pauseAtMost(resumer == null ? holderPauseNanos : quarterNanos);
+        long deadlineNanos = Math.min(CALL_NANOS_MAX, leftNanos() > 0 ? leftNanos() : 2 * quarterNanos);
+        renewAtNanos = nowNanos + deadlineNanos;
+        return deadlineNanos;
+    }
+
+    private synchronized void renewIn(long nanos) {
+        renewAtNanos = leases.nowNanos() + nanos;
+        disarm.run();
+        if (endReason == null) {
+            disarm = leases.schedule(Duration.ofNanos(Math.max(0, nanos)), this::renew);
+        }
+    }
+
+    private void renew() {
+        try {
+            long sentAtNanos = leases.nowNanos();
+            long deadlineNanos = beginRenewal(sentAtNanos);
+            if (deadlineNanos > 0) {
+                // Leases that began together would overlap forever, so the next renewal of the later one comes early.
+                boolean isEarly = leases.wouldRenewalsOverlap();
+                var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos), job)
+                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, isEarly, failure));
+            }
+        } catch (Throwable internal) {
+            leaveToSupervisor(internal);
+        }
+    }
+
+    private void renewalEnded(long sentAtNanos, boolean isEarly, @Nullable Throwable failure) {
+        try {
+            if (failure == null) {
+                renewed(sentAtNanos, isEarly);
+                tellResumer(null);
+            } else {
+                failed(failure);
+                if (isResumable()) {
+                    leases.schedule(remaining(), () -> tellResumer(failure));
+                }
+            }
+        } catch (Throwable internal) {
+            leaveToSupervisor(internal);
+        }
+    }
+
+    private synchronized boolean isResumable() {
+        return resumer != null && endReason == null;
+    }
+
+    private void tellResumer(@Nullable Throwable failure) {
+        RenewalListener listener;
+        synchronized (this) {
+            listener = hasEnded() || isAlive() != (failure == null) ? null : resumer;
+        }
+        if (listener != null) {
+            listener.renewalEnded(failure);
+        }
+    }
+
+    private synchronized void leaveToSupervisor(Throwable internal) {
+        renewAtNanos = leases.nowNanos();
+        leases.supervisor().report(internal);
+    }
+
+    private synchronized void renewed(long sentAtNanos, boolean isEarly) {
+        // Ignore a renewal that succeeds too late, because the loss may already have been reported.
+        if (!hasEnded()) {
+            renewedAtNanos = sentAtNanos;
+            job.reset();
+            lastFailure = "";
+            scheduleRenewal(isEarly);
+        }
+    }
+
+    private void failed(Throwable failure) {
+        String why = OneLine.of(String.valueOf(failure.getMessage()));
+        if (failure instanceof BalsaException refused && refused.code().equals("lease_not_found")) {
+            markGone();
+            lose(why);
+            return;
+        }
+        if (RecipeFailures.code(failure).equals(Cluster.REPLACED)) {
+            lose(Call.CLUSTER_REPLACED);
+            return;
+        }
+        if (failure instanceof BalsaException refused && Problem.isDenial(refused.code())) {
+            explain(Tenure.Cause.NOT_RENEWED, "the lease renewal was denied");
+            lose("the lease renewal was denied: " + why);
+            return;
+        }
+        if (RecipeFailures.code(failure).equals("stepping_down")) {
+            stepDownRequest.complete(true);
+            synchronized (this) {
+                resumer = null;
+                renewIn(leftNanos()); // No renewal can succeed, so this only reports the loss.
+            }
+            return;
+        }
+        synchronized (this) {
+            if (lastFailure.isEmpty()
+                    || !(failure instanceof BalsaException ended)
+                    || !ended.attempts().isEmpty()) {
+                // A timeout before any attempt does not replace a more informative error.
+                lastFailure = "; last error: " + why;
+            }
+            if (!hasEnded()) {
+                // Retry no later than the expiry, so that the loss is reported on time.
+                Duration waitMax = resumer == null ? remaining() : TimeLimit.FOREVER;
+                renewAtNanos = leases.nowNanos() + waitMax.toNanos();
+                disarm = job.retry(waitMax, () -> renewIn(0));
+            }
+        }
+    }
+
+    private synchronized long leftNanos() {
+        return endReason == null ? aliveNanos - (leases.nowNanos() - renewedAtNanos) : 0;
+    }
+
+    /** Marks the lease as permanently lost and reports that asynchronously. Never throws. */
+    public void lose(String why) {
+        synchronized (this) {
+            if (endReason != null) {
+                return;
+            }
+            markLost(why);
+            repairAtNanos += RETRY_NANOS_MAX;
+        }
+        try {
+            leases.runCallback(this::reportLoss);
+        } catch (Throwable internal) {
+            leases.supervisor().report(internal);
+        }
+    }
+
+    private synchronized void markLost(String why) {
+        endReason = why;
+        isLost = true;
+        repairAtNanos = leases.nowNanos() - Supervisor.TICK_NANOS;
+    }
+
+    /**
+     * Reports the loss to the observers, completes {@link #lost}, and interrupts the thread that uses the lease. After
+     * an error, the supervisor calls this method again, which runs any callbacks that were skipped.
+     */
+    private void reportLoss() {
+        synchronized (this) {
+            if (isReporting) {
+                return;
+            }
+            isReporting = true;
+        }
+        try {
+            String why = reason();
+            synchronized (this) {
+                disarm.run();
+            }
+            leases.ended(this);
+            if (!areObserversNotified) {
+                beforeLost.accept(why);
+                areObserversNotified = true;
+            }
+            lost.complete(why);
+            interruptWorker();
+            leases.supervisor().remove(this);
+        } catch (Throwable internal) {
+            leases.supervisor().report(internal);
+            synchronized (this) {
+                isReporting = false;
+            }
+        }
+    }
+
+    /** Returns the reason why the lease is lost or closed, or an empty string while it is alive. */
+    private synchronized String reason() {
+        if (NOT_RENEWED.equals(endReason)) {
+            endReason = stepDownRequest.isDone()
+                    ? Tenure.ASKED
+                    : NOT_RENEWED + " within " + Duration.ofNanos(aliveNanos).toMillis() + " ms" + lastFailure;
+        }
+        return endReason == null ? "" : endReason;
+    }
+
+    /** Returns a suffix for messages with the reason why renewals fail, or an empty string if they do not. */
+    public synchronized String lastFailure() {
+        return lastFailure;
+    }
+
+    /** Completes on the I/O thread once the servers refuse renewals. The lease stays alive for its remaining time. */
+    public CompletableFuture<Boolean> stepDownRequest() {
+        return stepDownRequest;
+    }
+
+    /** See {@link Tenure#explain}. */
+    public synchronized void explain(Tenure.Cause cause, String text) {
+        if (releaseReason == null && remainingNanos() > 0) {
+            releaseReason = new ReleaseReason(cause, text);
+        }
+    }
+
+    /** Returns what the release of a lock reports, or null for nothing. */
+    private synchronized @Nullable ReleaseReason releaseReason(boolean wasOverdue) {
+        if (lock == null || (wasHeld && releaseReason != null)) {
+            return releaseReason;
+        }
+        if (!wasHeld) {
+            return isLost || wasOverdue || isLeadership ? ReleaseReason.UNUSED : null;
+        }
+        if (stepDownRequest.isDone()) {
+            return wasOverdue || reason().equals(Tenure.ASKED)
+                    ? new ReleaseReason(Tenure.Cause.NOT_RENEWED, "it kept the lock until its time ran out")
+                    : new ReleaseReason(Tenure.Cause.RESIGNED, "");
+        }
+        if (wasOverdue || reason().startsWith(NOT_RENEWED)) {
+            return new ReleaseReason(
+                    Tenure.Cause.NOT_RENEWED,
+                    "no renewal succeeded within " + TimeUnit.NANOSECONDS.toMillis(aliveNanos) + " ms");
+        }
+        return isLeadership ? new ReleaseReason(Tenure.Cause.RESIGNED, isLost ? reason() : "") : null;
+    }
+
+    /** Sets a listener that is notified of the loss before the callbacks of {@link #lost}, which may block. */
+    void beforeLost(Consumer<String> listener) {
+        beforeLost = listener;
+    }
+
+    @Override
+    public long id() {
+        return id;
+    }
+
+    @Override
+    public boolean isAlive() {
+        return remainingNanos() > 0;
+    }
+
+    @Override
+    public Duration remaining() {
+        return Duration.ofNanos(remainingNanos());
+    }
+
+    public Cluster grantor() {
+        return grantor;
+    }
+
+    void loseIfClusterReplaced() {
+        if (grantor.isReplaced()) {
+            lose(Call.CLUSTER_REPLACED);
+        }
+    }
+
+    private synchronized long remainingNanos() {
+        loseIfClusterReplaced();
+        long left = leftNanos();
+        if (left <= 0 && resumer == null) {
+            lose(NOT_RENEWED);
+        }
+        return Math.max(0, left);
+    }
+
+    @Override
+    public CompletableFuture<String> lost() {
+        return lost;
+    }
+
+    @Override
+    public void close() {
+        boolean wasOverdue;
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+            wasOverdue = endReason == null && leftNanos() <= 0;
+        }
+        stopRenewing();
+        synchronized (this) {
+            if (worker != Thread.currentThread()) {
+                interruptWorker();
+            }
+        }
+        if (!isGone()) {
+            leases.releases().release(id, grantor, Duration.ofNanos(4 * quarterNanos), lock, releaseReason(wasOverdue));
+        }
+    }
+
+    public synchronized void markGone() {
+        isGone = true;
+    }
+
+    private synchronized boolean isGone() {
+        return isGone;
+    }
+
+    @Override
+    public String toString() {
+        String why = reason();
+        return "lease " + id + (why.isEmpty() ? "" : " is no longer valid: " + why);
+    }
+}

@@ -1,0 +1,373 @@
+package io.balsa.client.internal.lock;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.Held;
+import io.balsa.client.Holder;
+import io.balsa.client.LeaseLoss;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.UnknownOutcomeException;
+import io.balsa.client.internal.call.Call;
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.Lifecycle;
+import io.balsa.client.internal.call.RecipeFailures;
+import io.balsa.client.internal.lease.Leases;
+import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.request.LockCalls;
+import io.balsa.client.internal.routing.Cluster;
+import io.balsa.client.internal.routing.RetryPacer;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.StepChain;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Acquires a lock asynchronously. It creates a queue entry, which is a lease that the client renews, and waits until
+ * that entry is at the head of the queue. One call is in flight at a time, and each starts the next. A timeout or
+ * cancellation revokes the lease, which removes the entry. After an internal error, {@link #recover} continues with the
+ * same entry.
+ *
+ * <p>The entry is {@linkplain RenewingLease#makeResumable resumable} until it holds the lock, so it keeps its position
+ * through an outage. A long poll cannot tell a hung server from a busy lock, so it follows the entry's renewals.
+ */
+public final class LockAcquisition {
+    /** The longest wait of one long poll. A longer wait is split into several polls. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(20);
+
+    /** Receives the state of a wait. The methods must not block. */
+    public interface Progress {
+        Progress IGNORED = new Progress() {};
+
+        /** Reports that the servers have confirmed the queue entry. */
+        default void queued() {}
+
+        /** Reports a failed call, which the acquisition retries. */
+        default void retrying(BalsaException error) {}
+    }
+
+    private final LockSpec lock;
+    private final Calls calls;
+    private final Leases leases;
+    private final TimeLimit limit;
+    private final LeaseLoss.Kind kind;
+    private final Progress progress;
+    private final CompletableFuture<Held> result = new CompletableFuture<>();
+    /**
+     * The action that reports the success or failure of the acquisition to the caller. It may run twice. Only the first
+     * outcome sets it, so closing the client cannot fail the acquisition and release the lock after the caller has
+     * received it.
+     */
+    private final AtomicReference<@Nullable Runnable> outcome = new AtomicReference<>();
+
+    private final StepChain steps;
+
+    private final RetryPacer.Job job;
+    /** Removes the entry that a request with an unknown outcome may have created, or is null if there is none. */
+    private final AtomicReference<@Nullable Runnable> undoRequest = new AtomicReference<>();
+
+    // No lock is needed: the asynchronous steps that use these fields run one after another.
+    /** Holds the idempotency key, which retries reuse so that they cannot create a second queue entry. */
+    private CallOptions options;
+
+    private long requestedAtNanos;
+    /** Whether the caller does not wait, and its request may precede this client's own release of the lock. */
+    private boolean mayBeEarly;
+    /** The cluster that responded to the last request for a queue entry. */
+    private volatile @Nullable Cluster grantor;
+
+    private volatile @Nullable RenewingLease queueEntry;
+    private volatile @Nullable CompletableFuture<Holder> poll;
+    private volatile BooleanSupplier isPollOutdated = () -> false;
+    /** The last step that had to wait for a retry. It runs at most once. */
+    private volatile Runnable delayedStep = () -> {};
+
+    /** Runs while the entry holds the lock, but cannot use it because no renewal succeeds. */
+    private volatile @Nullable TimeLimit unusedLock;
+
+    private String lastError = "";
+
+    /** {@code kind} tells observers whether a loss concerns a lock or a leadership. */
+    LockAcquisition(LockSpec lock, Calls calls, Leases leases, Duration wait, LeaseLoss.Kind kind, Progress progress) {
+        this.lock = lock;
+        this.calls = calls;
+        this.leases = leases;
+        this.job = leases.newJob();
+        this.limit = leases.limit(wait);
+        this.kind = kind;
+        this.progress = progress;
+        this.options = calls.defaults().withIdempotencyKey();
+        this.requestedAtNanos = leases.nowNanos();
+        this.steps = new StepChain(leases.supervisor(), this::recover);
+    }
+
+    CompletableFuture<Held> start() {
+        // The caller may see the result and close the client before the cleanup below has run, so make close() wait for
+        // that cleanup.
+        CompletableFuture<Held> settled = result.whenComplete((held, failure) -> {
+            if (failure != null) {
+                leaveQueue(); // Cancelled, or out of time.
+                cancelPoll();
+                job.reset();
+                steps.end();
+            }
+        });
+        leases.lifecycle().track(settled, this::clientClosed);
+        steps.start(this::begin);
+        return result;
+    }
+
+    private void begin() {
+        if (limit.isExpired()) {
+            mayBeEarly = leases.releases().isDelayed(lock.name());
+            CompletableFuture<Boolean> released = leases.releases().pending(lock.name());
+            var unused = released.whenComplete(
+                    steps.after(released, options.deadline(), (done, failure) -> requestFirstEntry()));
+        } else {
+            requestFirstEntry();
+        }
+    }
+
+    private void recover() {
+        Runnable decided = outcome.get();
+        RenewingLease entry = queueEntry;
+        cancelPoll();
+        if (decided != null) {
+            decided.run();
+        } else if (isFinished()) {
+            leaveQueue();
+            steps.end();
+        } else {
+            retry("the client failed internally", entry == null ? this::requestEntry : () -> resume(entry));
+        }
+    }
+
+    private void resume(RenewingLease entry) {
+        if (entry.hasEnded()) {
+            replaceEntry();
+        } else {
+            waitInQueue(entry);
+        }
+    }
+
+    private void requestFirstEntry() {
+        requestedAtNanos = leases.nowNanos();
+        requestEntry();
+    }
+
+    private void clientClosed() {
+        fail(Lifecycle.closed("lock " + OneLine.of(lock.name())));
+    }
+
+    private boolean isFinished() {
+        return outcome.get() != null || result.isDone() || leases.lifecycle().isClosed();
+    }
+
+    private void leaveQueue() {
+        RenewingLease left = queueEntry;
+        Runnable undo = undoRequest.getAndSet(null);
+        if (left != null) {
+            left.close();
+        } else if (undo != null) {
+            undo.run();
+        }
+    }
+
+    private void cancelPoll() {
+        CompletableFuture<Holder> running = poll;
+        if (running != null) {
+            running.cancel(false);
+        }
+    }
+
+    private void requestEntry() {
+        if (isFinished()) {
+            return;
+        }
+        // Wait at most half of the TTL, because a lease that arrived later would be close to expiry.
+        Duration inTime = lock.ttl().dividedBy(2);
+        Duration deadline = options.deadline().compareTo(inTime) > 0 ? inTime : options.deadline();
+        Cluster target = calls.cluster();
+        Call<LockCalls.LockResponse> request =
+                lock.request(true, options.withDeadline(deadline), target, leases.releases());
+        CompletableFuture<LockCalls.LockResponse> response =
+                calls.startInternal(request.pacedInBackoff(job).reportingCluster(cluster -> grantor = cluster));
+        leases.lifecycle().track(response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
+            if (failure instanceof UnknownOutcomeException) {
+                undoRequest.set(() -> leases.releases().undo(lock.name(), request, target, lock.ttl()));
+            }
+            if (failure == null) {
+                onEntryCreated(lockResponse);
+            } else if (isFinished()) {
+                leaveQueue();
+            } else if (kind == LeaseLoss.Kind.LOCK
+                    && lastError.isEmpty()
+                    && RecipeFailures.isMisconfiguration(failure)) {
+                fail(failure);
+            } else {
+                failed(failure, this::requestEntry);
+            }
+        })));
+    }
+
+    private void onEntryCreated(LockCalls.LockResponse lockResponse) {
+        RenewingLease entry =
+                new RenewingLease(lockResponse.lease(), Objects.requireNonNull(grantor), requestedAtNanos, leases);
+        queueEntry = leases.startRenewing(entry.forLock(lock.name()).makeResumable(this::renewalEnded));
+        job.reset();
+        progress.queued();
+        if (isFinished()) {
+            leaveQueue(); // The acquisition ended before this queue entry arrived, so remove it here.
+        } else if (lockResponse.holds() && entry.beginActing()) {
+            hold(entry);
+        } else if (mayBeEarly && !lockResponse.holds()) {
+            replaceEntry();
+        } else {
+            resume(entry);
+        }
+    }
+
+    private void renewalEnded(@Nullable Throwable failure) {
+        if (failure == null) {
+            progress.queued();
+            if (isPollOutdated.getAsBoolean()) {
+                cancelPoll(); // Its server may hang, or be out of reach.
+            }
+            delayedStep.run();
+        } else if (failure instanceof BalsaException error) {
+            progress.retrying(error);
+        }
+    }
+
+    private void waitInQueue(RenewingLease entry) {
+        var unused = entry.lost().thenRun(this::cancelPoll);
+        await(entry);
+    }
+
+    /** Requests a new queue entry after the previous one was lost, or came too early. */
+    private void replaceEntry() {
+        leaveQueue();
+        options = calls.defaults().withIdempotencyKey();
+        queueEntry = null;
+        unusedLock = null;
+        begin();
+    }
+
+    private void await(RenewingLease entry) {
+        if (isFinished()) {
+            return;
+        }
+        Duration left = limit.left();
+        if (left.isZero()) {
+            failWithTimeout("lock_held", lastError);
+            return;
+        }
+        Call<Holder> call = LockCalls.await(
+                        lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), calls.pacer()::isBackingOff, options)
+                .onlyIn(entry.grantor());
+        isPollOutdated = calls.isRouteOutdated();
+        CompletableFuture<Holder> next = calls.startLongPoll(call.pacedBy(job));
+        poll = next;
+        // Cancel the long poll once the caller's wait, plus one call deadline, has passed. During an outage, the poll
+        // would otherwise keep retrying until its own, much later deadline.
+        Runnable disarm = leases.schedule(left.plus(options.deadline()), () -> next.cancel(false));
+        if (isFinished() || entry.hasEnded()) {
+            next.cancel(false);
+        }
+        var unused = next.whenComplete(steps.after(next, call.options().deadline(), (holder, failure) -> {
+            disarm.run();
+            polled(entry, failure);
+        }));
+    }
+
+    private void polled(RenewingLease entry, @Nullable Throwable failure) {
+        if (isFinished()) {
+            return;
+        }
+        if (entry.hasEnded()) {
+            retry("its queue entry was lost: " + entry, this::replaceEntry);
+        } else if (failure == null && entry.beginActing()) {
+            progress.queued();
+            hold(entry);
+        } else if (failure == null) {
+            // Renewals whose responses always come too late keep the lock from everybody, so they must end.
+            TimeLimit idle = Objects.requireNonNullElseGet(unusedLock, () -> leases.limit(lock.ttl()));
+            unusedLock = idle;
+            retry(
+                    "its queue entry is not renewed" + entry.lastFailure(),
+                    idle.isExpired() ? this::replaceEntry : () -> await(entry));
+        } else if (failure instanceof CancellationException && limit.isExpired()) {
+            failWithTimeout("deadline", "no server responded" + entry.lastFailure());
+        } else if (failure instanceof CancellationException) {
+            job.reset();
+            await(entry);
+        } else if (RecipeFailures.code(failure).equals("lock_held")) {
+            job.reset();
+            progress.queued();
+            lastError = String.valueOf(failure.getMessage());
+            await(entry);
+        } else {
+            failed(failure, () -> await(entry));
+        }
+    }
+
+    private void failed(Throwable failure, Runnable again) {
+        if (RecipeFailures.isEntryLost(failure)) {
+            retry(String.valueOf(failure.getMessage()), this::replaceEntry);
+        } else if (RecipeFailures.isTransient(failure)) {
+            if (failure instanceof BalsaException error && !isFinished()) {
+                progress.retrying(error);
+            }
+            retry(String.valueOf(failure.getMessage()), again);
+        } else {
+            fail(failure);
+        }
+    }
+
+    private void retry(String reason, Runnable again) {
+        lastError = reason;
+        if (limit.isExpired()) {
+            failWithTimeout("deadline", lastError);
+        } else {
+            delayedStep = steps.next(limit.left(), again);
+            job.retry(limit.left(), delayedStep);
+        }
+    }
+
+    private void failWithTimeout(String code, String last) {
+        String message = "lock " + OneLine.of(lock.name()) + ": not acquired within " + limit
+                + (last.isEmpty() ? "" : ": " + OneLine.of(last));
+        fail(new NotAppliedException(code, message));
+    }
+
+    private void fail(Throwable failure) {
+        Runnable report = () -> {
+            result.completeExceptionally(failure);
+            leaveQueue();
+            steps.end();
+        };
+        if (outcome.compareAndSet(null, report)) {
+            leaveQueue(); // Release the queue entry before the caller can retry.
+            leases.runCallback(report);
+        }
+    }
+
+    private void hold(RenewingLease entry) {
+        HeldLock held = new HeldLock(lock.name(), leases.observed(kind, lock.name(), entry));
+        Runnable report = () -> {
+            result.complete(held);
+            if (result.isCompletedExceptionally()) {
+                held.close(); // The caller cancelled, and so cannot release the lock.
+            }
+            steps.end();
+        };
+        if (outcome.compareAndSet(null, report)) {
+            leases.runCallback(report);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.balsa.client.internal.lock;
+
+import io.balsa.client.internal.call.Call;
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.lease.LeaseRevoker;
+import io.balsa.client.internal.lease.Leases;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.request.LockCalls;
+import io.balsa.client.internal.routing.Cluster;
+import java.time.Duration;
+
+/**
+ * What a client requests when it acquires a lock.
+ *
+ * @param ttl how long the lock remains held after its last renewal
+ * @param value what other clients see while the lock is held
+ */
+public record LockSpec(String name, Duration ttl, String value) {
+    /** Creates a request with the default TTL and no value. */
+    public LockSpec(String name) {
+        this(name, Leases.DEFAULT_TTL, "");
+    }
+
+    /** Throws IllegalArgumentException if the TTL is out of range. */
+    public LockSpec withTtl(Duration newTtl) {
+        String unused = Lifetime.text(newTtl);
+        return new LockSpec(name, newTtl, value);
+    }
+
+    public LockSpec withValue(String newValue) {
+        return new LockSpec(name, ttl, newValue);
+    }
+
+    /** Builds the request for this lock. If it {@code queues}, a lock that is held yields a queue entry. */
+    Call<LockCalls.LockResponse> request(boolean queues, CallOptions options, Cluster cluster, LeaseRevoker releases) {
+        return LockCalls.acquire(
+                name,
+                ttl,
+                value,
+                queues,
+                options,
+                lease -> releases.release(lease.id(), cluster, lease.ttl(), null, null));
+    }
+
+    @Override
+    public String toString() {
+        return "lock " + name;
+    }
+}

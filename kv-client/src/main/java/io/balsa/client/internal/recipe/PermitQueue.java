@@ -1,0 +1,116 @@
+package io.balsa.client.internal.recipe;
+
+import io.balsa.client.BalsaException;
+import io.balsa.client.Held;
+import io.balsa.client.Holder;
+import io.balsa.client.Key;
+import io.balsa.client.Lease;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.Permit;
+import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.LeaseView;
+import io.balsa.client.internal.call.RecipeFailures;
+import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps by which a semaphore or a read-write lock grants permits in order. A caller queues for {@code lock}, and
+ * holds it only until it has stored its permit as a key with a separate lease.
+ */
+record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
+    private static final Duration POLL_MIN = Duration.ofMillis(250);
+    private static final Duration POLL_MAX = Duration.ofSeconds(2);
+
+    /** One pass through the queue. It returns null if a lease was lost. */
+    interface Pass<T> {
+        @Nullable
+        T run(Waiter waiter);
+    }
+
+    /** Repeats the pass until it succeeds. A caller that loses its queue entry or lease rejoins the queue. */
+    <T> T acquire(Duration wait, Pass<T> pass) {
+        try (Waiter waiter = new Waiter(parts, permits.recipe(), wait)) {
+            waiter.get(parts.leases().releases().pending(lock.name()));
+            while (true) {
+                try {
+                    T acquired = pass.run(waiter);
+                    if (acquired != null) {
+                        return acquired;
+                    }
+                } catch (BalsaException failure) {
+                    if (!RecipeFailures.isEntryLost(failure)) {
+                        throw failure;
+                    }
+                }
+                waiter.checkMayRejoin();
+            }
+        }
+    }
+
+    /**
+     * Waits until the caller is at the head of the queue. The caller's timeout is meant only for the case that no
+     * permit is available. This method therefore keeps waiting after the timeout while the queue is advancing.
+     *
+     * @param checkAvailable gets the head repeatedly after the timeout, and throws if no permit is available
+     */
+    Held awaitHead(Waiter waiter, CompletableFuture<Held> queued, Consumer<Optional<Holder>> checkAvailable) {
+        waiter.wakeOn(queued);
+        waiter.await(queued::isDone, waiter.limit().left());
+        long head = -1;
+        TimeLimit stalled = parts.leases().limit(parts.calls().defaults().deadline());
+        Duration pause = POLL_MIN;
+        while (!queued.isDone()) {
+            Optional<Holder> first = head(waiter);
+            checkAvailable.accept(first);
+            long current = first.map(Holder::fence).orElse(0L);
+            if (current > head) {
+                head = current;
+                stalled = parts.leases().limit(parts.calls().defaults().deadline());
+            } else if (stalled.isExpired() && !queued.isDone()) {
+                throw new NotAppliedException(
+                        "lock_held",
+                        permits.recipe() + ": no permit within " + waiter.limit()
+                                + ": an earlier waiter blocks the queue");
+            }
+            waiter.await(queued::isDone, TimeLimit.min(pause, stalled.left()));
+            pause = TimeLimit.min(pause.multipliedBy(2), POLL_MAX);
+        }
+        return waiter.get(queued);
+    }
+
+    /** Grants the lease for a permit. The caller must close it, unless {@link #take} returns a permit. */
+    RenewingLease lease(Waiter waiter) {
+        return waiter.lease(lock.ttl()).forLock(lock.name());
+    }
+
+    Optional<Holder> head(Waiter waiter) {
+        return waiter.holder(lock.name());
+    }
+
+    /**
+     * Stores a permit, or returns null if its lease was lost. The write is fenced, so it cannot take effect after the
+     * next caller has reached the head. If its outcome is unknown, revoking the lease removes or prevents the key.
+     */
+    @Nullable
+    Permit take(Waiter waiter, Held first, RenewingLease lease) {
+        Permit permit = null;
+        try {
+            Key key = permits.add(
+                    waiter, parts.calls().defaults().withLease(lease).withFence(first));
+            permit = lease.isAlive() ? new HeldPermit(key, lease) : null;
+            return permit;
+        } finally {
+            if (permit == null) {
+                lease.close();
+            }
+        }
+    }
+
+    private record HeldPermit(Key key, Lease lease) implements Permit, LeaseView {}
+}

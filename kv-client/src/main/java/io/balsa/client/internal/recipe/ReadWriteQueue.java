@@ -1,0 +1,114 @@
+package io.balsa.client.internal.recipe;
+
+import io.balsa.client.Held;
+import io.balsa.client.Holder;
+import io.balsa.client.Key;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.Permit;
+import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Grants a read-write lock: a reader takes a permit, and a writer stays at the head of the queue. Immutable. */
+public final class ReadWriteQueue {
+    // The values of the queue entries.
+    private static final String READER = "reader";
+    private static final String WRITER = "writer";
+
+    private final ClientParts parts;
+    private final String name;
+    private final LockSpec queueLock;
+    /** Counts as complete with one reader, because that is enough to exclude a writer. */
+    private final Participants readers;
+
+    private final PermitQueue queue;
+
+    public ReadWriteQueue(ClientParts parts, String name) {
+        this(
+                parts,
+                Objects.requireNonNull(name, "name is null"),
+                new LockSpec(Key.of("rwlocks/" + name).toString()));
+    }
+
+    private ReadWriteQueue(ClientParts parts, String name, LockSpec queueLock) {
+        this.parts = parts;
+        this.name = name;
+        this.queueLock = queueLock;
+        this.readers = new Participants(toString(), queueLock.name() + "/", 1, "readers");
+        this.queue = new PermitQueue(parts, queueLock, readers);
+    }
+
+    public ReadWriteQueue withTtl(Duration ttl) {
+        return new ReadWriteQueue(parts, name, queueLock.withTtl(ttl));
+    }
+
+    public Permit acquireRead(Duration wait) {
+        return queue.acquire(wait, this::queueToRead);
+    }
+
+    public Held acquireWrite(Duration wait) {
+        return queue.acquire(wait, this::queueToWrite);
+    }
+
+    private @Nullable Permit queueToRead(Waiter waiter) {
+        // Granted in advance, because readers pass the head of the queue one at a time.
+        RenewingLease lease = queue.lease(waiter);
+        try {
+            return queueToRead(waiter, lease);
+        } catch (RuntimeException | Error failure) {
+            lease.close();
+            throw failure;
+        }
+    }
+
+    private @Nullable Permit queueToRead(Waiter waiter, RenewingLease lease) {
+        CompletableFuture<Held> queued = parts.locks().acquire(queueLock.withValue(READER), TimeLimit.FOREVER);
+        try {
+            Held first = queue.awaitHead(waiter, queued, head -> {
+                if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
+                    throw timedOut(waiter, "a writer holds it or is waiting for it");
+                }
+            });
+            return queue.take(waiter, first, lease);
+        } finally {
+            Futures.discard(queued);
+        }
+    }
+
+    private @Nullable Held queueToWrite(Waiter waiter) {
+        Held first = waiter.get(parts.locks()
+                .acquire(queueLock.withValue(WRITER), waiter.limit().left()));
+        boolean isAcquired = false;
+        try {
+            waiter.wakeOn(first.lost());
+            while (first.isAlive() && readers.areComplete(waiter)) {
+                if (!waiter.awaitChange(readers.prefix(), first)) {
+                    throw timedOut(waiter, "readers hold it");
+                }
+            }
+            // The client would otherwise notice a revocation during the wait only at its next renewal.
+            isAcquired = queue.head(waiter).map(Holder::fence).orElse(0L) == first.fence() && first.isAlive();
+            return isAcquired ? first : null;
+        } finally {
+            if (!isAcquired) {
+                first.close();
+            }
+        }
+    }
+
+    private NotAppliedException timedOut(Waiter waiter, String reason) {
+        return new NotAppliedException("lock_held", this + ": not acquired within " + waiter.limit() + ": " + reason);
+    }
+
+    @Override
+    public String toString() {
+        return "read-write lock " + OneLine.of(name);
+    }
+}

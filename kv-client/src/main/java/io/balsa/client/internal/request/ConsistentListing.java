@@ -1,0 +1,201 @@
+package io.balsa.client.internal.request;
+
+import io.balsa.client.CompactedException;
+import io.balsa.client.Consistency;
+import io.balsa.client.KeyCount;
+import io.balsa.client.KeyValue;
+import io.balsa.client.ListQuery;
+import io.balsa.client.Listing;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.ExceptionFactory;
+import io.balsa.client.internal.call.ReadSeries;
+import io.balsa.client.internal.protocol.KeyPage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists a range at one revision: reads all pages, and then the keys that have changed meanwhile, until all pages of such
+ * a pass have the same revision (ADR 50). Each instance is used once, by one thread.
+ */
+public final class ConsistentListing {
+    static final int PASSES_MAX = 10;
+
+    /** Each of three servers behind a load balancer can fail one attempt before it enlarges its buffer. */
+    static final int ATTEMPTS_MAX = 4;
+
+    private static final int PAGE_SIZE_DEFAULT = ListQuery.all().pageSize();
+    private static final int PAGE_SIZE_MAX = 1_000;
+
+    /** Pages grow tenfold only if one takes less than this fraction of the deadline, so that slow links keep working. */
+    private static final int DEADLINE_DIVISOR = 20;
+
+    /** The approximate heap of an entry, without its key and value. */
+    private static final int ENTRY_BYTES = 160;
+
+    private static final String REMEDY =
+            "; list a smaller range, read at a revision with history on, or scan the keys without that guarantee";
+
+    /** The lowest and highest revision among the pages of one pass. */
+    private record Pass(long oldest, long newest) {
+        boolean isOneRevision() {
+            return oldest == newest;
+        }
+    }
+
+    private final ReadSeries reads;
+    private final ExceptionFactory exceptions;
+    private final CallOptions options;
+    /** A stale read could return an older state than the pages before it. */
+    private final CallOptions linearizable;
+
+    private final Collection<KeyValue> entries;
+    private final boolean areEntriesInMemory;
+    private final long bytesMax;
+
+    private ListQuery query;
+    private long bytes;
+    private long newestEntry;
+
+    /**
+     * @param buffer holds the pages, or null to keep them in memory
+     * @param bytesMax the limit for what is kept in memory
+     */
+    public ConsistentListing(
+            Calls calls, ListQuery query, CallOptions options, @Nullable Collection<KeyValue> buffer, long bytesMax) {
+        this.reads = new ReadSeries(calls);
+        this.exceptions = calls.exceptions();
+        this.query = Objects.requireNonNull(query, "query is null");
+        this.options = options;
+        this.linearizable = options.withConsistency(Consistency.LINEARIZABLE);
+        this.entries = buffer == null ? new ArrayList<>() : buffer;
+        this.areEntriesInMemory = buffer == null;
+        this.bytesMax = bytesMax;
+    }
+
+    public static long defaultBytesMax() {
+        return Runtime.getRuntime().maxMemory() / 4;
+    }
+
+    public Listing read() {
+        for (int attempt = 1; ; attempt++) {
+            // A count ignores the cursor.
+            KeyCalls.Counted counted =
+                    attempt > 1 && query.cursor() == null ? reads.await(KeyCalls.counted(query, linearizable)) : null;
+            entries.clear();
+            bytes = 0;
+            newestEntry = 0;
+            Pass pages = pass(this::page, this::keep);
+            if (pages.isOneRevision()) {
+                return new Listing(pages.newest(), entries.stream());
+            }
+            if (counted != null && isUnchangedSince(counted, pages)) {
+                return new Listing(counted.revision(), entries.stream());
+            }
+            try {
+                return catchUp(pages);
+            } catch (NotAppliedException failure) {
+                if (!lacksChanges(failure)) {
+                    throw failure;
+                }
+                if (attempt == ATTEMPTS_MAX) {
+                    throw tooBusy("the servers cannot report what has changed during the listing", failure);
+                }
+            }
+        }
+    }
+
+    /** Every key that is not newer than the count existed then, so a deletion would leave too few of them. */
+    private boolean isUnchangedSince(KeyCalls.Counted counted, Pass pages) {
+        return counted.count().equals(new KeyCount(entries.size(), false))
+                && newestEntry <= counted.revision()
+                && pages.oldest() >= counted.revision();
+    }
+
+    /** Returns whether the server's buffer was too short, or the server or a proxy does not accept {@code since}. */
+    private static boolean lacksChanges(NotAppliedException failure) {
+        return failure instanceof CompactedException || failure.code().equals("bad_request");
+    }
+
+    private Listing catchUp(Pass pages) {
+        ListingChanges changes = new ListingChanges(query.reverse());
+        Pass last = pages;
+        for (int passes = 0; !last.isOneRevision(); passes++) {
+            if (passes == PASSES_MAX) {
+                throw tooBusy("the keys change faster than they can be read", null);
+            }
+            long since = last.oldest();
+            last = pass(
+                    cursor -> reads.await(
+                            KeyCalls.changes(query.withPageSize(PAGE_SIZE_MAX).from(cursor), since, linearizable)),
+                    page -> {
+                        page.items().forEach(item -> charge(bytes(item) - bytes(changes.put(item))));
+                        page.deleted().forEach(key -> charge(-bytes(changes.delete(key))));
+                    });
+        }
+        return new Listing(last.newest(), changes.applyTo(entries.iterator()));
+    }
+
+    private Pass pass(Function<@Nullable String, KeyPage> fetch, Consumer<KeyPage> keep) {
+        long oldest = Long.MAX_VALUE;
+        long newest = Long.MIN_VALUE;
+        String cursor = query.cursor();
+        do {
+            KeyPage page = fetch.apply(cursor);
+            keep.accept(page);
+            oldest = Math.min(oldest, page.revision());
+            newest = Math.max(newest, page.revision());
+            cursor = page.cursor();
+        } while (cursor != null);
+        return new Pass(oldest, newest);
+    }
+
+    private KeyPage page(@Nullable String cursor) {
+        long start = System.nanoTime();
+        KeyPage page = reads.await(KeyCalls.keyPage(query.from(cursor), options));
+        boolean isQuick = System.nanoTime() - start < options.deadline().toNanos() / DEADLINE_DIVISOR;
+        if (isQuick && query.pageSize() == PAGE_SIZE_DEFAULT) {
+            query = query.withPageSize(PAGE_SIZE_MAX);
+        }
+        return page;
+    }
+
+    private void keep(KeyPage page) {
+        for (KeyValue item : page.items()) {
+            newestEntry = Math.max(newestEntry, item.modRevision());
+            charge(areEntriesInMemory ? bytes(item) : 0);
+        }
+        entries.addAll(page.items());
+    }
+
+    private static long bytes(@Nullable KeyValue entry) {
+        return entry == null
+                ? 0
+                : ENTRY_BYTES + entry.key().bytes().length + entry.value().remaining();
+    }
+
+    private void charge(long more) {
+        bytes += more;
+        if (bytes > bytesMax) {
+            throw new NotAppliedException(
+                    "listing_too_large",
+                    "list: failed: a listing of one revision needs more than " + (bytesMax >> 20)
+                            + " MiB of memory, a quarter of the heap" + REMEDY);
+        }
+    }
+
+    private NotAppliedException tooBusy(String reason, @Nullable NotAppliedException cause) {
+        return exceptions.notApplied(
+                "listing_too_busy",
+                "list: failed to reach one revision: " + reason + (cause == null ? "" : " (" + cause.getMessage() + ")")
+                        + REMEDY,
+                cause == null ? List.of() : cause.attempts(),
+                cause);
+    }
+}

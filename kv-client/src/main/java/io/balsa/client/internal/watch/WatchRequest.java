@@ -1,0 +1,92 @@
+package io.balsa.client.internal.watch;
+
+import io.balsa.client.Key;
+import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.RequestTarget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys and the starting point of a watch.
+ *
+ * @param isInitial whether the existing keys are delivered first
+ * @param first the starting revision, or -1 for none
+ * @param hasPrevious whether each change includes the previous entry
+ */
+public record WatchRequest(List<Selector> selectors, boolean isInitial, long first, boolean hasPrevious) {
+    /** A query parameter that selects a key, prefix or lock. */
+    record Selector(String name, @Nullable Key key) {}
+
+    /** Selects the keys with a prefix, or all keys if it is empty. */
+    public static WatchRequest prefix(String prefix) {
+        return of("prefix", prefix.isEmpty() ? null : Key.of(prefix));
+    }
+
+    public static WatchRequest prefix(Key prefix) {
+        return of("prefix", prefix);
+    }
+
+    public static WatchRequest key(Key key) {
+        return of("key", key);
+    }
+
+    /** Selects the holder of a lock. The events only signal that the holder has changed. */
+    public static WatchRequest lock(String name) {
+        return of("lock", Key.of(name));
+    }
+
+    private static WatchRequest of(String selector, @Nullable Key key) {
+        return new WatchRequest(List.of(new Selector(selector, key)), false, -1, false);
+    }
+
+    /** Adds the keys of {@code other}, and ignores its other settings. */
+    public WatchRequest and(WatchRequest other) {
+        List<Selector> both = new ArrayList<>(selectors);
+        both.addAll(other.selectors);
+        return new WatchRequest(List.copyOf(both), isInitial, first, hasPrevious);
+    }
+
+    public WatchRequest initial() {
+        return new WatchRequest(selectors, true, first, hasPrevious);
+    }
+
+    public WatchRequest from(long revision) {
+        return new WatchRequest(selectors, isInitial, revision, hasPrevious);
+    }
+
+    WatchRequest fromNow() {
+        return from(-1);
+    }
+
+    public WatchRequest withPrevious() {
+        return new WatchRequest(selectors, isInitial, first, true);
+    }
+
+    /** Builds the watch request, starting at revision {@code next}, or without a starting revision if that is -1. */
+    HttpTransport.Request request(long next) {
+        RequestTarget target = RequestTarget.path("/v1/watch");
+        for (Selector selector : selectors) {
+            // The empty prefix is stored as null, because a Key cannot be empty.
+            target.with(selector.name, selector.key == null ? new byte[0] : selector.key.bytes());
+        }
+        target.with("from", (Object) (next < 0 ? null : next))
+                .flag("initial", isInitial)
+                .flag("previous", hasPrevious);
+        return Operation.getRequest(target).with(Map.of("Accept", "application/x-ndjson", "Watch-Heartbeat", "true"));
+    }
+
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder();
+        for (Selector selector : selectors) {
+            text.append(text.isEmpty() ? "" : ", ")
+                    .append(selector.name)
+                    .append(' ')
+                    .append(selector.key == null ? "''" : selector.key);
+        }
+        return text.toString();
+    }
+}
