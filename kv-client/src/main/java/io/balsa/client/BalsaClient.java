@@ -16,11 +16,11 @@ import io.balsa.client.internal.recipe.ReadWriteQueue;
 import io.balsa.client.internal.recipe.RegisteredKey;
 import io.balsa.client.internal.recipe.SemaphoreQueue;
 import io.balsa.client.internal.request.ConsistentListing;
-import io.balsa.client.internal.request.ElectionCalls;
 import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.request.MemberCalls;
+import io.balsa.client.internal.request.RaftElectionCalls;
 import io.balsa.client.internal.request.TxnCalls;
 import io.balsa.client.internal.support.Utf8;
 import io.balsa.client.internal.watch.WatchRequest;
@@ -1411,7 +1411,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws NotAppliedException if the request fails
      */
     public Elections elections(int limit, CallOption... options) {
-        return calls.await(ElectionCalls.last(limit, resolve(options)));
+        return calls.await(RaftElectionCalls.last(limit, resolve(options)));
     }
 
     /**
@@ -1422,7 +1422,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with the election history, newest first
      */
     public CompletableFuture<Elections> electionsAsync(int limit, CallOption... options) {
-        return calls.start(ElectionCalls.last(limit, resolve(options)));
+        return calls.start(RaftElectionCalls.last(limit, resolve(options)));
     }
 
     /**
@@ -1435,7 +1435,7 @@ public final class BalsaClient implements AutoCloseable {
      *     term
      */
     public Elections election(long term, CallOption... options) {
-        return calls.await(ElectionCalls.of(term, resolve(options)));
+        return calls.await(RaftElectionCalls.of(term, resolve(options)));
     }
 
     /**
@@ -1446,7 +1446,7 @@ public final class BalsaClient implements AutoCloseable {
      * @return a future that completes with a history that contains only this election
      */
     public CompletableFuture<Elections> electionAsync(long term, CallOption... options) {
-        return calls.start(ElectionCalls.of(term, resolve(options)));
+        return calls.start(RaftElectionCalls.of(term, resolve(options)));
     }
 
     /**

@@ -5,8 +5,8 @@ import io.balsa.client.UnknownOutcomeException;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.call.Lifecycle;
-import io.balsa.client.internal.call.RecipeFailures;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.routing.Cluster;
@@ -54,7 +54,7 @@ public final class LeaseRevoker {
                 new Cleanup<>(LeaseCalls.revoke(lease, options).onlyIn(grantor), ttl, (keys, failure) -> {
                     boolean proxyMayObjectToText = reason != null
                             && failure != null
-                            && RecipeFailures.code(failure).startsWith("http_");
+                            && FailureCodes.code(failure).startsWith("http_");
                     return proxyMayObjectToText ? revoke(lease, grantor, ttl, null) : null;
                 });
         revocation.send();
@@ -173,7 +173,7 @@ public final class LeaseRevoker {
         }
 
         private boolean isRetryable(Throwable failure) {
-            return RecipeFailures.isTransient(failure)
+            return FailureCodes.isTransient(failure)
                     || (failure instanceof UnknownOutcomeException && !limit.isExpired());
         }
     }

@@ -3,7 +3,7 @@ package io.balsa.client.internal.lease;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Lease;
 import io.balsa.client.internal.call.Call;
-import io.balsa.client.internal.call.RecipeFailures;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
@@ -321,7 +321,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
             lose(why);
             return;
         }
-        if (RecipeFailures.code(failure).equals(Cluster.REPLACED)) {
+        if (FailureCodes.code(failure).equals(Cluster.REPLACED)) {
             lose(Call.CLUSTER_REPLACED);
             return;
         }
@@ -330,7 +330,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
             lose("the lease renewal was denied: " + why);
             return;
         }
-        if (RecipeFailures.code(failure).equals("stepping_down")) {
+        if (FailureCodes.code(failure).equals("stepping_down")) {
             stepDownRequest.complete(true);
             synchronized (this) {
                 resumer = null;

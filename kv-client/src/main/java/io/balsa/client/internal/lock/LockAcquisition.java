@@ -9,8 +9,8 @@ import io.balsa.client.UnknownOutcomeException;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.call.Lifecycle;
-import io.balsa.client.internal.call.RecipeFailures;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.request.LockCalls;
@@ -205,9 +205,7 @@ public final class LockAcquisition {
                 onEntryCreated(lockResponse);
             } else if (isFinished()) {
                 leaveQueue();
-            } else if (kind == LeaseLoss.Kind.LOCK
-                    && lastError.isEmpty()
-                    && RecipeFailures.isMisconfiguration(failure)) {
+            } else if (kind == LeaseLoss.Kind.LOCK && lastError.isEmpty() && FailureCodes.isMisconfiguration(failure)) {
                 fail(failure);
             } else {
                 failed(failure, this::requestEntry);
@@ -306,7 +304,7 @@ public final class LockAcquisition {
         } else if (failure instanceof CancellationException) {
             job.reset();
             await(entry);
-        } else if (RecipeFailures.code(failure).equals("lock_held")) {
+        } else if (FailureCodes.code(failure).equals("lock_held")) {
             job.reset();
             progress.queued();
             lastError = String.valueOf(failure.getMessage());
@@ -317,9 +315,9 @@ public final class LockAcquisition {
     }
 
     private void failed(Throwable failure, Runnable again) {
-        if (RecipeFailures.isEntryLost(failure)) {
+        if (FailureCodes.isEntryLost(failure)) {
             retry(String.valueOf(failure.getMessage()), this::replaceEntry);
-        } else if (RecipeFailures.isTransient(failure)) {
+        } else if (FailureCodes.isTransient(failure)) {
             if (failure instanceof BalsaException error && !isFinished()) {
                 progress.retrying(error);
             }

@@ -8,7 +8,7 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.Calls;
-import io.balsa.client.internal.call.RecipeFailures;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.protocol.Lifetime;
@@ -101,7 +101,7 @@ public final class BarrierParty {
                 }
             }
         } catch (BalsaException failure) {
-            if (!RecipeFailures.isEntryLost(failure)) {
+            if (!FailureCodes.isEntryLost(failure)) {
                 throw failure;
             }
         }

@@ -4,9 +4,9 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
 import io.balsa.client.Leadership;
 import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.call.Lifecycle;
-import io.balsa.client.internal.call.RecipeFailures;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.HeldLock;
@@ -269,8 +269,8 @@ public final class Campaign {
     private boolean isCausedByStop(Throwable failure) {
         boolean isWrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
         Throwable cause = isWrapped ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
-        return RecipeFailures.code(cause).equals("interrupted")
-                || (lifecycle.isClosed() && RecipeFailures.isCausedByClose(cause));
+        return FailureCodes.code(cause).equals("interrupted")
+                || (lifecycle.isClosed() && FailureCodes.isCausedByClose(cause));
     }
 
     private synchronized boolean isClosed() {

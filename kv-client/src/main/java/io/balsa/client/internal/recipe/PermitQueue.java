@@ -8,8 +8,8 @@ import io.balsa.client.Lease;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.call.LeaseView;
-import io.balsa.client.internal.call.RecipeFailures;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.support.TimeLimit;
@@ -44,7 +44,7 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
                         return acquired;
                     }
                 } catch (BalsaException failure) {
-                    if (!RecipeFailures.isEntryLost(failure)) {
+                    if (!FailureCodes.isEntryLost(failure)) {
                         throw failure;
                     }
                 }

@@ -13,9 +13,9 @@ import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.call.Lifecycle;
-import io.balsa.client.internal.call.RecipeFailures;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.request.LeaseCalls;
@@ -130,8 +130,7 @@ public final class Waiter implements AutoCloseable {
             try {
                 return get(start.apply(call.get().pacedInBackoff(job)));
             } catch (BalsaException failure) {
-                if (!RecipeFailures.isTransient(failure)
-                        || (requests == 1 && RecipeFailures.isMisconfiguration(failure))) {
+                if (!FailureCodes.isTransient(failure) || (requests == 1 && FailureCodes.isMisconfiguration(failure))) {
                     throw failure;
                 }
                 if (limit.isExpired()) {

@@ -3,7 +3,7 @@ package io.balsa.client.internal.watch;
 import io.balsa.client.Changes;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.WatchListener;
-import io.balsa.client.internal.call.RecipeFailures;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.support.Backoff;
 import io.balsa.client.internal.support.LoggerNames;
 import java.time.Duration;
@@ -72,11 +72,11 @@ public final class RetryingListener implements WatchListener, AutoCloseable {
                 call.run();
                 return;
             } catch (Throwable failure) {
-                if (isClientClosing.getAsBoolean() && RecipeFailures.isCausedByClose(failure)) {
+                if (isClientClosing.getAsBoolean() && FailureCodes.isCausedByClose(failure)) {
                     close(); // Later events must not follow one that was skipped.
                     return;
                 }
-                if (!RecipeFailures.isTransient(failure)) {
+                if (!FailureCodes.isTransient(failure)) {
                     LOG.log(Level.WARNING, failure, () -> "the listener of the watch on " + what + " failed; retrying");
                 } else if (!hasLoggedOutage) {
                     hasLoggedOutage = true;

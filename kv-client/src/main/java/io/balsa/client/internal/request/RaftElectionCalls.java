@@ -13,22 +13,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Builds the calls for the Raft election history and parses their responses. */
-public final class ElectionCalls {
-    private ElectionCalls() {}
+public final class RaftElectionCalls {
+    private RaftElectionCalls() {}
 
     public static Call<Elections> last(int limit, CallOptions options) {
         RequestTarget target = RequestTarget.path("/v1/cluster/elections").with("limit", limit);
-        return new Call<>(Operation.read("elections", target, ElectionCalls::list), options);
+        return new Call<>(Operation.read("elections", target, RaftElectionCalls::list), options);
     }
 
     public static Call<Elections> of(long term, CallOptions options) {
         RequestTarget target = RequestTarget.path("/v1/cluster/elections/" + term);
-        return new Call<>(Operation.read("election", target, ElectionCalls::one), options);
+        return new Call<>(Operation.read("election", target, RaftElectionCalls::one), options);
     }
 
     static Elections list(HttpTransport.Reply reply) throws IOException {
         JsonFields response = JsonFields.of(reply);
-        return new Elections(response.objects("elections", ElectionCalls::election), unreachable(response));
+        return new Elections(response.objects("elections", RaftElectionCalls::election), unreachable(response));
     }
 
     static Elections one(HttpTransport.Reply reply) throws IOException {
@@ -38,7 +38,7 @@ public final class ElectionCalls {
 
     private static ElectionInfo election(JsonFields election) throws IOException {
         List<ElectionInfo.Vote> votes = new ArrayList<>();
-        election.objects("nodes", ElectionCalls::votes).forEach(votes::addAll);
+        election.objects("nodes", RaftElectionCalls::votes).forEach(votes::addAll);
         return new ElectionInfo(
                 election.number("term"),
                 election.text("at", ""),

@@ -6,14 +6,14 @@ import io.balsa.client.internal.routing.Cluster;
 import java.util.Set;
 
 /** Classifies request failures for locks, semaphores and barriers, to decide whether a wait continues. */
-public final class RecipeFailures {
+public final class FailureCodes {
     private static final Set<String> TRANSIENT =
             Set.of("deadline", "no_answer", "unreachable", "leader_changed", "tls_failed", "client_busy");
     private static final Set<String> ENTRY_LOST =
             Set.of("lease_not_found", "lease_lost", "fence_lost", "idempotency_key_forgotten");
     private static final Set<String> AFTER_CLOSE = Set.of("closed", "lease_lost", "fence_lost");
 
-    private RecipeFailures() {}
+    private FailureCodes() {}
 
     /** Returns whether the same request may succeed later. */
     public static boolean isTransient(Throwable failure) {
