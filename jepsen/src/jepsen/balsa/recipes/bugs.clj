@@ -34,33 +34,33 @@
   [file snippet replacement]."
   {"a failed renewal extends the lease"
    ;; The first patch only shortens a renewal's deadline, so that the renewal fails while the lease is still alive.
-   [["client/RenewingLease.java" "Math.min(CALL_NANOS_MAX," "Math.min(quarterNanos / 2,"]
-    ["client/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos, false);"]]
+   [["client/internal/lease/RenewingLease.java" "Math.min(CALL_NANOS_MAX," "Math.min(quarterNanos / 2,"]
+    ["client/internal/lease/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos, false);"]]
 
    "a holder resumes its lost lease"
-   [["client/RenewingLease.java" "resumer = isAlive ? null : resumer;" ""]]
+   [["client/internal/lease/RenewingLease.java" "resumer = isAlive ? null : resumer;" ""]]
 
    "a deposed leader's work is not interrupted"
-   [["client/LeaderElection.java" "lease.interruptOnLoss(thread);" ""]]
+   [["client/internal/recipe/Campaign.java" "lease.interruptOnLoss(thread);" ""]]
 
    "two clients may take the last permit"
-   [["client/Semaphore.java"
-     "this.queueLock = new DistributedLock(calls, path)"
-     "this.queueLock = new DistributedLock(calls, path + \"/\" + System.nanoTime())"]]
+   [["client/internal/recipe/SemaphoreQueue.java"
+     "this.queueLock = new LockSpec(path)"
+     "this.queueLock = new LockSpec(path + \"/\" + System.nanoTime())"]]
 
    "an interrupted waiter blocks the semaphore"
-   [["client/Semaphore.java"
+   [["client/internal/recipe/SemaphoreQueue.java"
      "Futures.discard(queued);"
      "if (!Thread.currentThread().isInterrupted()) Futures.discard(queued);"]]
 
    "a writer does not wait for the readers"
-   [["client/DistributedReadWriteLock.java" "readers.areComplete(waiter)" "false"]]
+   [["client/internal/recipe/ReadWriteQueue.java" "readers.areComplete(waiter)" "false"]]
 
    "a writer that stops waiting blocks the queue"
-   [["client/DistributedReadWriteLock.java" "first.close();" ""]]
+   [["client/internal/recipe/ReadWriteQueue.java" "first.close();" ""]]
 
    "a cache shows part of a transaction"
-   [["client/CachedPrefix.java"
+   [["client/internal/cache/PrefixCache.java"
      "apply(changes, entries);"
      "changes.changes();
       for (Change change : changes.changes()) {
@@ -73,4 +73,6 @@
       }"]]
 
    "a reloaded cache keeps deleted keys"
-   [["client/CachedPrefix.java" "isListingComplete = false;" "isListingComplete = false; next.putAll(entries);"]]})
+   [["client/internal/cache/PrefixCache.java"
+     "isListingComplete = false;"
+     "isListingComplete = false; next.putAll(entries);"]]})

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Planted bugs that make a client rely on a lost lease or lock, or block other clients. */
 final class ClientBugs {
-    private static final String LEASE = "client/RenewingLease.java";
+    private static final String LEASE = "client/internal/lease/RenewingLease.java";
     private static final String COMMAND_TEST = "process.LockCommandTest.";
 
     private ClientBugs() {}
@@ -16,12 +16,12 @@ final class ClientBugs {
                 tested(
                                 "renewal stops after the first failure",
                                 "64",
-                                "client.LeaseTest.renewalContinuesAfterEveryKindOfFailure")
+                                "client.internal.lease.LeaseTest.renewalContinuesAfterEveryKindOfFailure")
                         .by(LEASE, " && refused.code().equals(\"lease_not_found\")", ""),
                 tested(
                                 "a lost lease becomes valid after reconnecting",
                                 "61",
-                                "client.LeaseTest.leaseLossIsFinalAndReportsItsCause")
+                                "client.internal.lease.LeaseTest.leaseLossIsFinalAndReportsItsCause")
                         .by(
                                 new Bug.Patch(
                                         LEASE, "if (endReason == null) {\n            disarm", "{\n            disarm"),
@@ -41,12 +41,16 @@ final class ClientBugs {
                                 "61",
                                 "client.LeaderElectionTest.closingAnElectionHandsOverLeadershipAfterTheLeaderTaskEnds")
                         .by(
-                                "client/LeaderElection.java",
+                                "client/internal/recipe/Campaign.java",
                                 "                thread.interrupt();\n            }\n            notifyAll();",
                                 """
                                     held.lease().interruptOnLoss(null);
                                     held.close();
-                                    while (leader().map(Holder::fence).orElse(0L) == held.fence()) {}
+                                    var options = new io.balsa.client.internal.call.CallOptions(
+                                            Duration.ofSeconds(5), io.balsa.client.Consistency.LINEARIZABLE,
+                                            null, null, null, () -> 0, false);
+                                    while (locks.holder(lock.name(), options).map(now -> now.fence()).orElse(0L)
+                                            == held.fence()) {}
                                     thread.interrupt();
                                 }
                                 notifyAll();"""),
@@ -54,13 +58,16 @@ final class ClientBugs {
                                 "an interrupted waiter stays in the lock queue",
                                 "62",
                                 "client.LockTest.cancelledInterruptedOrTimedOutWaiterLeavesTheQueue")
-                        .by("client/LockAcquisition.java", "leaveQueue(); // Cancelled, or out of time.", ""),
+                        .by(
+                                "client/internal/lock/LockAcquisition.java",
+                                "leaveQueue(); // Cancelled, or out of time.",
+                                ""),
                 tested(
                                 "a barrier opens without rechecking its parties",
                                 "70",
                                 "client.BarrierTest.barrierStaysClosedWhenAPartyLeavesJustBeforeItOpens")
                         .by(
-                                "client/BarrierParty.java",
+                                "client/internal/recipe/BarrierParty.java",
                                 "present.forEach(party -> all.add(Txn.present(party.key())));",
                                 ""),
                 tested(

@@ -15,7 +15,7 @@ final class ClientSimulationBugs {
     static List<Bug> all() {
         return List.of(
                 tested("a listing continues in a restored cluster", IDENTITY, SIMULATION)
-                        .by("client/ReadSeries.java", "read.pinned(first)", "read"),
+                        .by("client/internal/call/ReadSeries.java", "read.pinned(first)", "read"),
                 tested("the client follows a cluster without a leader", IDENTITY, SIMULATION)
                         .by(SURVEY, "!isOwn && hasLeader &&", "!isOwn &&"),
                 tested("the client follows a cluster that it saw beside its own", IDENTITY, SIMULATION)
@@ -23,7 +23,7 @@ final class ClientSimulationBugs {
                 tested("the client trusts a cached address of another cluster", IDENTITY, SIMULATION)
                         .by("client/internal/net/Connector.java", "addresses.mustBypassCache()", "false"),
                 tested("undoing a lock request renews its entry forever", "62", SIMULATION)
-                        .by("client/LeaseRevoker.java", "mayHaveRenewed && left.isZero()", "false"),
+                        .by("client/internal/lease/LeaseRevoker.java", "mayHaveRenewed && left.isZero()", "false"),
                 tested("a cache's listener gets no previous value", "cache listeners", SIMULATION)
                         .by("client/TypedCache.java", "previous == null ? null : previous.raw()", "null"));
     }

@@ -11,7 +11,7 @@ final class StepDownBugs {
     private static final long FIRST_SEED = 10_000_000_000L;
     private static final String LEASES = "kv/machine/Leases.java";
     private static final String LOCKS = "kv/machine/LockTable.java";
-    private static final String ELECTION = "client/LeaderElection.java";
+    private static final String ELECTION = "client/internal/recipe/Campaign.java";
     private static final String CLIENT_SIMULATION = "clientsim.ClientSimulationTest.firstSeedsPass";
 
     private StepDownBugs() {}

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /** Finds the Java client's public methods that may reach a server, for tests that must cover all of them. */
 public final class ConnectedMethods {
     /** A class can reach the servers only if it has a field of one of these types. */
-    private static final Pattern CONNECTED = Pattern.compile("Calls|Leases|Watch(es)?|BalsaClient|DistributedLock");
+    private static final Pattern CONNECTED =
+            Pattern.compile("Calls|ClientParts|BalsaClient|DistributedLock|PrefixCache|RegisteredKey|\\w+Queue");
 
     private ConnectedMethods() {}
 

@@ -237,7 +237,7 @@ final class NetChangesTest {
 
         clock.advance(Duration.ofSeconds(3));
 
-        assertThat(net.nextRequest()).isSameAs(ALL);
+        assertThat(net.nextRequest()).isEqualTo(WatchRequest.prefix(""));
     }
 
     @Test
