@@ -1,4 +1,7 @@
-/** The stages between a call and the transport: request batching, observers and futures. */
+/**
+ * Runs calls. {@code Calls} admits and tracks them, an {@code Invocation} routes and retries one until its deadline, and
+ * {@code Callbacks} delivers its result.
+ */
 @NullMarked
 package io.balsa.client.internal.call;
 

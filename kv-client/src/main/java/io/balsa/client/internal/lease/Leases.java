@@ -67,8 +67,8 @@ public final class Leases implements AutoCloseable {
         return releases;
     }
 
-    public DaemonThreads namedThreads(String role, String election) {
-        return namedThreads.named(role + "-" + OneLine.of(election));
+    public DaemonThreads namedThreads(String role, String subject) {
+        return namedThreads.named(role + "-" + OneLine.of(subject));
     }
 
     public Supervisor supervisor() {

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One party at a {@link Barrier}, for the lifetime of one lease. Each party writes its own key. A party that sees the
+ * One party at a {@code Barrier}, for the lifetime of one lease. Each party writes its own key. A party that sees the
  * keys of all parties opens the barrier by writing the key {@code open}, in a transaction that checks that those keys
  * still exist.
  *

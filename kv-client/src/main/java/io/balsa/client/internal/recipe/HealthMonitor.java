@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link HealthCheck} periodically. One thread calls the probe, which may hang, and another times it. */
+/** Runs a {@code HealthCheck} periodically. One thread calls the probe, which may hang, and another times it. */
 public final class HealthMonitor implements AutoCloseable {
     /** Why a probe failed. Only {@code summary} is sent to the servers, because {@code text} may contain secrets. */
     record Failure(String text, String summary) {

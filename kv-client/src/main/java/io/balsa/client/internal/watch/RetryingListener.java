@@ -59,7 +59,7 @@ public final class RetryingListener implements WatchListener, AutoCloseable {
         }
     }
 
-    /** See {@link Watch#failed}. */
+    /** See {@code Watch.failed}. */
     public CompletableFuture<NotAppliedException> failed() {
         return failed.copy();
     }
