@@ -46,14 +46,8 @@ import org.jspecify.annotations.Nullable;
 public final class Invocation<T> {
     /** Prevents a tight redirect loop while two servers name each other as leader during a leader change. */
     private static final int REDIRECTS_IN_A_ROW_MAX = 3;
-    /**
-     * The minimum timeout of a retryable attempt. Normally an attempt gets half of the call's remaining time. The
-     * {@link RetryPacer} decides that for a lease renewal.
-     */
+    /** The minimum timeout of a retryable attempt. Above it, the {@link AttemptPolicy} decides. */
     private static final long ATTEMPT_MIN_NANOS = Duration.ofMillis(250).toNanos();
-
-    /** The first overdue attempt may be at a hung leader, and the second at its slow successor. */
-    private static final int OVERDUE_MAX = 2;
 
     /** A call is stuck if it is still tracked this many supervisor ticks after its deadline or completion. */
     private static final int LATE_TICKS_MAX = 10;
@@ -98,6 +92,7 @@ public final class Invocation<T> {
 
     private final Call<T> call;
     private final Operation<T> operation;
+    private final AttemptPolicy policy;
     private final Endpoints endpoints;
     private final Sender sender;
     private final Shared shared;
@@ -145,6 +140,7 @@ public final class Invocation<T> {
         long deadlineNanos = call.options().deadline().toNanos();
         this.call = call;
         this.operation = call.operation();
+        this.policy = AttemptPolicy.of(operation);
         this.cluster = call.pin() == null ? endpoints.cluster() : call.pin().cluster();
         this.fate = new WriteFate(operation, call.options().idempotencyKey(), call.usesSession(), cluster.sessions());
         this.endpoints = endpoints;
@@ -477,21 +473,14 @@ public final class Invocation<T> {
         long left = endNanos - nowNanos;
         long nanosMin = Math.max(ATTEMPT_MIN_NANOS, roundTripNanos * 5 / 4);
         roundTripNanos = 0;
-        long nanos =
-                Math.max(operation.isRenewal() ? renewalTimeoutNanos(attempt.endpoint(), left) : left / 2, nanosMin);
+        long nanos = Math.max(
+                policy.timeoutNanos(attempt.endpoint(), call.options().deadline(), left, endpoints, shared.pacer),
+                nanosMin);
         if (fate.isRepeatable() && nanos < left) {
             cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);
         } else {
             armDeadline();
         }
-    }
-
-    /** A single address may be a balancer, where only many short attempts get past a server that hangs. */
-    private long renewalTimeoutNanos(Endpoint server, long leftNanos) {
-        long deadlineNanos = call.options().deadline().toNanos();
-        return endpoints.hasSeveral()
-                ? shared.pacer.timeoutNanos(server, shared.pacer.ageNanos(deadlineNanos - leftNanos), deadlineNanos)
-                : shared.pacer.timeoutNanos(server, 0, leftNanos);
     }
 
     /** Schedules a step of this call, and returns an action that cancels it. */
@@ -526,7 +515,7 @@ public final class Invocation<T> {
     }
 
     private void onTimeout(OpenAttempt late, long waitedNanos) {
-        if (!operation.isRenewal() && wouldRetryHurt(late, waitedNanos)) {
+        if (policy.mayExtendTimeout() && wouldRetryHurt(late, waitedNanos)) {
             synchronized (this) {
                 if (isCurrent(late) && phase != Phase.ENDED) {
                     armTimeout(late, shared.timer.nanoTime());
@@ -564,9 +553,9 @@ public final class Invocation<T> {
      */
     private @Nullable Step abandon(OpenAttempt late, String why) {
         HttpTransport.Transfer transfer = late.exchange.transfer();
-        boolean staysOpen =
-                late.exchange.maybeSent() || (transfer == HttpTransport.Transfer.CONNECTING && !operation.isRenewal());
-        int overdueMax = operation.isRenewal() || transfer == HttpTransport.Transfer.LARGE ? 1 : OVERDUE_MAX;
+        boolean staysOpen = late.exchange.maybeSent()
+                || (transfer == HttpTransport.Transfer.CONNECTING && policy.keepsConnecting());
+        int overdueMax = policy.overdueMax(transfer);
         synchronized (this) {
             if (!isCurrent(late)) {
                 return null;
@@ -648,7 +637,7 @@ public final class Invocation<T> {
             verdict = fate.onResponse(attempt.sending, reply, outcome);
         }
         endpoints.responded(attempt.endpoint(), reply, wantsLeader());
-        if (operation.isRenewal() || operation.grantsLease()) {
+        if (policy.reportsResponseTime()) {
             shared.pacer.responded(attempt.endpoint(), shared.timer.nanoTime() - attempt.sentAtNanos);
         }
         // A server without a leader also rejects a bad request or bad credentials.
