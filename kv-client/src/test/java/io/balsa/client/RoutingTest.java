@@ -175,9 +175,9 @@ final class RoutingTest {
         Endpoints endpoints = new Endpoints(List.of(given), true, true, System::nanoTime);
         for (int i = 0; i < 40; i++) {
             endpoints.add(Endpoint.parse("http://member" + i));
-            endpoints.failed(Objects.requireNonNull(endpoints.choose(false, Set.of())));
+            endpoints.routeAround(Objects.requireNonNull(endpoints.choose(false, Set.of())));
         }
-        endpoints.unresponsive(given);
+        endpoints.recordFailure(given);
         Endpoint member = Endpoint.parse("http://member39");
         endpoints.retain(Set.of(member));
         assertThat(endpoints.all()).containsExactly(given, member);

@@ -591,8 +591,8 @@ public final class Invocation<T> {
     // Guarded by this.
     private void markEndpointFailed(Endpoint endpoint) {
         triedThisRound.add(endpoint);
-        endpoints.failed(endpoint);
-        endpoints.unresponsive(endpoint);
+        endpoints.routeAround(endpoint);
+        endpoints.recordFailure(endpoint);
     }
 
     /** Closes an attempt, and returns whether it was still open. Guarded by this. */
@@ -728,7 +728,7 @@ public final class Invocation<T> {
         attempts.add(endpoint, verdict.why());
         if (outcome instanceof Outcome.Refused refused && verdict.step() != Step.TRY_NEXT_SERVER) {
             if (refused.retryable() && !refused.isBusy()) {
-                endpoints.failed(endpoint);
+                endpoints.routeAround(endpoint);
             }
             if (refused.leader() != null && !refused.leader().equals(endpoint)) {
                 endpoints.leaderReportedBy(endpoint, refused.leader());
@@ -753,7 +753,7 @@ public final class Invocation<T> {
             } else {
                 endpoints.forgetLeader();
                 if (isUseless) {
-                    endpoints.failed(endpoint); // It redirects to a server that has already failed.
+                    endpoints.routeAround(endpoint); // It redirects to a server that has already failed.
                 }
             }
         }
@@ -771,7 +771,7 @@ public final class Invocation<T> {
             triedThisRound.add(endpoint);
             wrongServers = new HashSet<>(wrongServers);
             wrongServers.add(endpoint);
-            endpoints.failed(endpoint);
+            endpoints.routeAround(endpoint);
             others = endpoints.choose(wantsLeader(), wrongServers) != null;
         }
         if (others) {

@@ -180,7 +180,7 @@ final class LeaderMonitor {
     }
 
     private void redirect(Endpoint unresponsive, Endpoint leader, long term) {
-        endpoints.failed(unresponsive);
+        endpoints.routeAround(unresponsive);
         endpoints.setLeader(leader);
         endpoints.leaveIfBehind(unresponsive);
         // Fail over the unsent calls first. Aborting a sent request triggers the next batch, which would otherwise send

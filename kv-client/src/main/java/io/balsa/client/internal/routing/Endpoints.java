@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Members that {@link MemberDiscovery} has reached, and targets of redirects, are used when the others fail.
  * The configured endpoints are never dropped.
  *
+ * <p>Each endpoint has a {@linkplain EndpointStatus.State state}, which only {@link #recordResponse} and
+ * {@link #recordFailure} change. The route is separate from it, because a server that responds may still be unable to
+ * serve a request: {@link #setLeader}, {@link #routeAround} and {@link #avoid} change the route.
+ *
  * <p>While the leader itself cannot be reached, the endpoint that forwards to it counts as the leader.
  */
 public final class Endpoints {
@@ -38,12 +42,11 @@ public final class Endpoints {
     private final boolean learns;
     private final boolean followsReplacement;
     private final LongSupplier nanoTime;
-    private final Map<Endpoint, Long> respondedAtNanos = new ConcurrentHashMap<>();
+    /** Has no entry for an endpoint of which nothing is known. */
+    private final Map<Endpoint, EndpointStatus> statuses = new ConcurrentHashMap<>();
+
     private final AtomicLong newestRevision = new AtomicLong();
     private final AtomicLong routeChanges = new AtomicLong();
-    private final Map<Endpoint, Long> terms = new ConcurrentHashMap<>();
-    /** The time of the last failure of each endpoint that has not responded since. */
-    private final Map<Endpoint, Long> failedAtNanos = new ConcurrentHashMap<>();
 
     private final Set<Endpoint> recentLeaders = ConcurrentHashMap.newKeySet();
 
@@ -105,7 +108,7 @@ public final class Endpoints {
         cluster.markReplaced();
         retain(Set.of());
         leader = null;
-        terms.clear();
+        statuses.values().forEach(status -> status.recordTerm(EndpointStatus.NO_TERM));
         recentLeaders.clear();
         newestRevision.set(0);
         cluster = new Cluster(this, uuid);
@@ -123,7 +126,9 @@ public final class Endpoints {
             }
         }
         // Last resort: the leader that a follower named, even though its address has not been verified.
-        return advertised == null || tried.contains(advertised) || failedAtNanos.containsKey(advertised)
+        return advertised == null
+                        || tried.contains(advertised)
+                        || stateOf(advertised).hasFailed()
                 ? null
                 : advertised;
     }
@@ -206,14 +211,23 @@ public final class Endpoints {
             advertised = null;
             advertisedUrl = "";
         }
-        for (Map<Endpoint, Long> notes : List.of(respondedAtNanos, failedAtNanos, terms)) {
-            notes.keySet().removeIf(endpoint -> !members.contains(endpoint) && !known.contains(endpoint));
-        }
+        statuses.keySet().removeIf(endpoint -> !members.contains(endpoint) && !known.contains(endpoint));
+    }
+
+    private EndpointStatus.State stateOf(Endpoint endpoint) {
+        EndpointStatus status = statuses.get(endpoint);
+        return status == null ? EndpointStatus.State.UNTRIED : status.state();
+    }
+
+    /** Returns the endpoint's status for an update. Looks it up first, because {@code computeIfAbsent} may lock. */
+    private EndpointStatus statusOf(Endpoint endpoint) {
+        EndpointStatus status = statuses.get(endpoint);
+        return status != null ? status : statuses.computeIfAbsent(endpoint, absent -> new EndpointStatus());
     }
 
     /** Returns whether the endpoint is known and has not failed since its last response. */
     public synchronized boolean isUsable(Endpoint endpoint) {
-        return known.contains(endpoint) && !failedAtNanos.containsKey(endpoint);
+        return known.contains(endpoint) && !stateOf(endpoint).hasFailed();
     }
 
     /**
@@ -249,9 +263,8 @@ public final class Endpoints {
     }
 
     /** Records a failed or unanswered request, and drops a discovered endpoint that has never responded. */
-    public void unresponsive(Endpoint endpoint) {
-        failedAtNanos.put(endpoint, nanoTime.getAsLong());
-        if (!respondedAtNanos.containsKey(endpoint)) {
+    public void recordFailure(Endpoint endpoint) {
+        if (statusOf(endpoint).recordFailure(nanoTime.getAsLong()) == EndpointStatus.State.UNREACHED) {
             remove(endpoint);
         }
     }
@@ -261,16 +274,16 @@ public final class Endpoints {
      * and it has not failed recently, because it may be on an unreachable network.
      */
     public synchronized boolean isWorthTrying(Endpoint endpoint) {
-        Long failedAt = failedAtNanos.get(endpoint);
+        EndpointStatus status = statuses.get(endpoint);
         return known.contains(endpoint)
-                || (learns && (failedAt == null || nanoTime.getAsLong() - failedAt > AVOID_NANOS));
+                || (learns && (status == null || status.nanosSinceFailure(nanoTime.getAsLong()) > AVOID_NANOS));
     }
 
     public void recordTerm(Endpoint endpoint, long term) {
         if (term < 0 || term == termAt(endpoint)) {
             return;
         }
-        if (terms.put(endpoint, term) != null) {
+        if (statusOf(endpoint).recordTerm(term) != EndpointStatus.NO_TERM) {
             routeChanges.incrementAndGet();
         }
         if (!endpoint.equals(leader)) {
@@ -281,7 +294,8 @@ public final class Endpoints {
 
     /** Returns the Raft term in the endpoint's last response, or -1 if unknown. */
     public long termAt(Endpoint endpoint) {
-        return terms.getOrDefault(endpoint, -1L);
+        EndpointStatus status = statuses.get(endpoint);
+        return status == null ? EndpointStatus.NO_TERM : status.term();
     }
 
     /**
@@ -305,8 +319,8 @@ public final class Endpoints {
         leader = null;
     }
 
-    /** Stops treating an endpoint that failed a request as the leader or the preferred server. */
-    public synchronized void failed(Endpoint endpoint) {
+    /** Stops treating an endpoint that failed a request as the leader or the preferred server. Its state stays the same. */
+    public synchronized void routeAround(Endpoint endpoint) {
         routeChanges.incrementAndGet();
         if (endpoint.equals(leader)) {
             leader = null;
@@ -367,8 +381,7 @@ public final class Endpoints {
     }
 
     void recordResponse(Endpoint endpoint) {
-        respondedAtNanos.put(endpoint, nanoTime.getAsLong());
-        failedAtNanos.remove(endpoint);
+        statusOf(endpoint).recordResponse(nanoTime.getAsLong());
     }
 
     void recordRevision(long revision) {
@@ -384,7 +397,7 @@ public final class Endpoints {
 
     /** Returns the time since the endpoint's last response, or {@link Long#MAX_VALUE} if it has never responded. */
     public long nanosSinceResponse(Endpoint endpoint, long nowNanos) {
-        Long heard = respondedAtNanos.get(endpoint);
-        return heard == null ? Long.MAX_VALUE : nowNanos - heard;
+        EndpointStatus status = statuses.get(endpoint);
+        return status == null ? Long.MAX_VALUE : status.nanosSinceResponse(nowNanos);
     }
 }

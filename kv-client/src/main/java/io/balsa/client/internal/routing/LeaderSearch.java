@@ -255,7 +255,7 @@ public final class LeaderSearch {
         private void onResponse(Endpoint server, ServerReport report, boolean isReachable, String description) {
             ServerStatus status = report.status();
             if (!isReachable) {
-                endpoints.unresponsive(server);
+                endpoints.recordFailure(server);
             }
             // If this client may not read the status, it cannot ask who the leader is. The write then goes to this
             // server, which redirects it if it is not the leader.

@@ -167,7 +167,7 @@ public final class MemberDiscovery {
                 endpoints.recordResponse(member);
                 endpoints.add(member);
             } else {
-                endpoints.unresponsive(member);
+                endpoints.recordFailure(member);
             }
         });
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The order in which the status poll tries the servers, none of which responds. */
@@ -48,7 +49,7 @@ final class MemberDiscoveryTest {
 
     @Test
     void aFailedFollowerComesAfterTheLeader() {
-        endpoints.unresponsive(ONE);
+        endpoints.recordFailure(ONE);
         assertThat(poll(true)).containsExactly(TWO, LEADER, ONE);
     }
 

@@ -1,0 +1,75 @@
+package io.balsa.client.internal.routing;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** What a client has learned from its requests to one endpoint. Thread-safe, and free of locks. */
+final class EndpointStatus {
+    /** A response leads from every state to {@link #RESPONSIVE}, and a failure to one of the last two. */
+    enum State {
+        /** No request has ended yet. */
+        UNTRIED,
+        /** The last request got a response. */
+        RESPONSIVE,
+        /** It has responded before, but a request has failed since. */
+        FAILING,
+        /** Every request has failed, so it may be on a network that this client cannot reach. */
+        UNREACHED;
+
+        boolean hasResponded() {
+            return this == RESPONSIVE || this == FAILING;
+        }
+
+        boolean hasFailed() {
+            return this == FAILING || this == UNREACHED;
+        }
+
+        private State afterFailure() {
+            return hasResponded() ? FAILING : UNREACHED;
+        }
+    }
+
+    static final long NO_TERM = -1;
+
+    private final AtomicReference<State> state = new AtomicReference<>(State.UNTRIED);
+    /** The Raft term in the last response that had one. */
+    private final AtomicLong term = new AtomicLong(NO_TERM);
+
+    // Each time is written before the state in which it is valid.
+    private volatile long respondedAtNanos;
+    private volatile long failedAtNanos;
+
+    State state() {
+        return state.get();
+    }
+
+    void recordResponse(long nowNanos) {
+        respondedAtNanos = nowNanos;
+        state.set(State.RESPONSIVE);
+    }
+
+    /** Returns the new state. */
+    State recordFailure(long nowNanos) {
+        failedAtNanos = nowNanos;
+        return state.updateAndGet(State::afterFailure);
+    }
+
+    /** Returns the time since the last response, or {@link Long#MAX_VALUE} if there has been none. */
+    long nanosSinceResponse(long nowNanos) {
+        return state().hasResponded() ? nowNanos - respondedAtNanos : Long.MAX_VALUE;
+    }
+
+    /** Returns the time since the last failure, or {@link Long#MAX_VALUE} if there has been none since a response. */
+    long nanosSinceFailure(long nowNanos) {
+        return state().hasFailed() ? nowNanos - failedAtNanos : Long.MAX_VALUE;
+    }
+
+    long term() {
+        return term.get();
+    }
+
+    /** Returns the previous term. */
+    long recordTerm(long reported) {
+        return term.getAndSet(reported);
+    }
+}
