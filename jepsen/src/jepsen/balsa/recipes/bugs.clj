@@ -38,7 +38,7 @@
     ["client/internal/lease/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos, false);"]]
 
    "a holder resumes its lost lease"
-   [["client/internal/lease/RenewingLease.java" "resumer = isAlive ? null : resumer;" ""]]
+   [["client/internal/lease/RenewingLease.java" "if (isAlive) {" "if (false) {"]]
 
    "a deposed leader's work is not interrupted"
    [["client/internal/recipe/Campaign.java" "lease.interruptOnLoss(thread);" ""]]

@@ -23,8 +23,7 @@ final class ClientBugs {
                                 "61",
                                 "client.internal.lease.LeaseTest.leaseLossIsFinalAndReportsItsCause")
                         .by(
-                                new Bug.Patch(
-                                        LEASE, "if (endReason == null) {\n            disarm", "{\n            disarm"),
+                                new Bug.Patch(LEASE, "if (isRenewed()) {\n            disarm", "{\n            disarm"),
                                 new Bug.Patch(LEASE, "hasEnded() || nowNanos", "nowNanos"),
                                 new Bug.Patch(LEASE, "if (!hasEnded()) {\n                // Retry", "{\n// Retry"),
                                 new Bug.Patch(LEASE, "? remaining() :", "? remaining().plusMillis(500) :"),
@@ -35,7 +34,7 @@ final class ClientBugs {
                                 new Bug.Patch(
                                         LEASE,
                                         "        if (!hasEnded()) {\n            renewedAtNanos",
-                                        "        endReason = null;\n        {\n            renewedAtNanos")),
+                                        "        state = State.ACTING;\n        {\n            renewedAtNanos")),
                 tested(
                                 "leadership is released while its task still runs",
                                 "61",

@@ -57,6 +57,37 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
      */
     private static final long RETRY_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 
+    /**
+     * Whether the lease is renewed. It alternates between the first two states, and leaves them for good.
+     *
+     * <pre>
+     *   ACTING ◀──▶ RESUMABLE             makeResumable, beginActing
+     *   either ───▶ STOPPED               stopRenewing, close
+     *   either ───▶ LOST ◀──▶ REPORTED    lose, enforce; reportLoss, and back after an error
+     * </pre>
+     */
+    private enum State {
+        /** Renewed, and lost once its time runs out, because its user relies on it. */
+        ACTING,
+        /** Renewed for as long as the servers have it, even after its time has run out. */
+        RESUMABLE,
+        /** Closed, or left to expire. That is not reported as a loss. */
+        STOPPED,
+        /** Lost, and no thread is reporting that. */
+        LOST,
+        /** Lost, and a thread is reporting that or has done so. */
+        REPORTED
+    }
+
+    /** What {@link #close} has to do at the servers, in any {@link State}. */
+    private enum Revocation {
+        NEEDED,
+        /** The servers have reported that the lease no longer exists. */
+        NEEDLESS,
+        /** The lease was closed, so closing it again does nothing. */
+        SETTLED
+    }
+
     private final long id;
     private final Cluster grantor;
     private final long quarterNanos;
@@ -74,33 +105,31 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
     private volatile boolean areObserversNotified;
 
     // Guarded by this.
+    private State state = State.ACTING;
+    private Revocation revocation = Revocation.NEEDED;
+
     /** When the last successful renewal was sent. */
     private long renewedAtNanos;
 
-    /** Is told the result of each renewal while the lease is resumable, and is null otherwise. */
+    /** Receives the result of each renewal. Valid in {@link State#RESUMABLE}, and null in {@link State#ACTING}. */
     private @Nullable RenewalListener resumer;
 
     private String lastFailure = "";
     private Runnable disarm = () -> {};
-    /** The reason why the lease is lost or closed, or null while it is alive. */
-    private @Nullable String endReason;
+    /** The reason why the lease is lost or closed, or empty while it is renewed. */
+    private String endReason = "";
 
     /** When the next renewal is due; while one is in flight, its deadline. */
     private long renewAtNanos;
     /** The earliest time at which the supervisor may restart an overdue renewal or loss report. */
     private long repairAtNanos;
 
-    private boolean isLost;
     /** Whether the lease was already lost at the supervisor's previous tick. */
     private boolean isLossOverdue;
 
-    private boolean isReporting;
     private @Nullable Thread worker;
 
     private @Nullable ReleaseReason releaseReason;
-    private boolean isClosed;
-    /** Whether the servers have reported that the lease no longer exists. */
-    private boolean isGone;
 
     /** Follows the renewals of a resumable lease. */
     public interface RenewalListener {
@@ -123,26 +152,58 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
 
     /** Keeps renewing this lease after its time has run out, for as long as the servers have it. */
     public synchronized RenewingLease makeResumable(RenewalListener listener) {
-        resumer = listener;
+        if (isRenewed()) {
+            state = State.RESUMABLE;
+            resumer = listener;
+        }
         return this;
+    }
+
+    /** Makes any later loss final, so that the lease's user may act. Returns false, and does nothing, unless it is alive. */
+    public synchronized boolean beginActing() {
+        boolean isAlive = isAlive();
+        if (isAlive) {
+            endResumability();
+        }
+        return isAlive;
+    }
+
+    private synchronized void endResumability() {
+        if (state == State.RESUMABLE) {
+            state = State.ACTING;
+            resumer = null;
+        }
+    }
+
+    // Guarded by this.
+    private boolean isRenewed() {
+        return state == State.ACTING || state == State.RESUMABLE;
+    }
+
+    // Guarded by this.
+    private boolean isLost() {
+        return state == State.LOST || state == State.REPORTED;
     }
 
     /** Returns whether the lease is lost or closed. Until then, a resumable lease can become alive again. */
     public synchronized boolean hasEnded() {
-        return !isAlive() && endReason != null;
+        return !isAlive() && !isRenewed();
     }
 
     synchronized void scheduleRenewal(boolean isEarly) {
-        long period = resumer != null && lock != null ? Math.min(quarterNanos, WAITER_PERIOD_NANOS_MAX) : quarterNanos;
+        long period = state == State.RESUMABLE && lock != null
+                ? Math.min(quarterNanos, WAITER_PERIOD_NANOS_MAX)
+                : quarterNanos;
         renewIn(period - (isEarly ? period / 8 : 0) - (leases.nowNanos() - renewedAtNanos));
     }
 
     /** Lets the lease expire without reporting a loss. It can still be closed. Takes effect even with a full heap. */
     public void stopRenewing() {
         synchronized (this) {
-            if (endReason != null) {
+            if (!isRenewed()) {
                 return;
             }
+            state = State.STOPPED;
             endReason = CLOSED;
             leases.supervisor().remove(this);
             disarm.run();
@@ -156,7 +217,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
      */
     public synchronized void interruptOnLoss(@Nullable Thread thread) {
         worker = thread;
-        if (isLost) {
+        if (isLost()) {
             interruptWorker();
         }
     }
@@ -179,10 +240,10 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         if (isLossOverdue) {
             interruptWorker();
         }
-        if (endReason == null && resumer == null && nowNanos - renewedAtNanos >= aliveNanos) {
+        if (state == State.ACTING && nowNanos - renewedAtNanos >= aliveNanos) {
             markLost(NOT_RENEWED);
         }
-        isLossOverdue = isLost;
+        isLossOverdue = isLost();
     }
 
     /** Restarts an overdue renewal or loss report, including after a machine suspend, during which timers stop. */
@@ -191,10 +252,10 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         if (nowNanos - repairAtNanos < 0) {
             return;
         }
-        if (isLost && !isReporting) {
+        if (state == State.LOST) {
             leases.supervisor().execute(this::reportLoss);
             repairAtNanos = nowNanos + RETRY_NANOS_MAX;
-        } else if (endReason == null && nowNanos - renewAtNanos > Supervisor.TICK_NANOS) {
+        } else if (isRenewed() && nowNanos - renewAtNanos > Supervisor.TICK_NANOS) {
             leases.schedule(Duration.ZERO, this::renew);
             repairAtNanos = nowNanos + Math.min(quarterNanos / 4, RETRY_NANOS_MAX);
         }
@@ -219,13 +280,6 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         wasHeld = true;
     }
 
-    /** Makes any later loss final, so that the lease's user may act. Returns false, and does nothing, unless it is alive. */
-    public synchronized boolean beginActing() {
-        boolean isAlive = isAlive();
-        resumer = isAlive ? null : resumer;
-        return isAlive;
-    }
-
     boolean isOfLockOrPermit() {
         return lock != null && !isLeadership;
     }
@@ -240,7 +294,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         }
         // A holder must retry before its loss, and other leases before the servers expire them after an outage.
         long holderPauseNanos = Math.min(quarterNanos / 4, Math.max(leftNanos(), CALL_NANOS_MAX) / 10);
-        job.pauseAtMost(resumer == null ? holderPauseNanos : quarterNanos);
+        job.pauseAtMost(state == State.ACTING ? holderPauseNanos : quarterNanos);
         long deadlineNanos = Math.min(CALL_NANOS_MAX, leftNanos() > 0 ? leftNanos() : 2 * quarterNanos);
         renewAtNanos = nowNanos + deadlineNanos;
         return deadlineNanos;
@@ -249,7 +303,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
     private synchronized void renewIn(long nanos) {
         renewAtNanos = leases.nowNanos() + nanos;
         disarm.run();
-        if (endReason == null) {
+        if (isRenewed()) {
             disarm = leases.schedule(Duration.ofNanos(Math.max(0, nanos)), this::renew);
         }
     }
@@ -286,7 +340,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
     }
 
     private synchronized boolean isResumable() {
-        return resumer != null && endReason == null;
+        return state == State.RESUMABLE;
     }
 
     private void tellResumer(@Nullable Throwable failure) {
@@ -333,7 +387,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         if (FailureCodes.code(failure).equals("stepping_down")) {
             stepDownRequest.complete(true);
             synchronized (this) {
-                resumer = null;
+                endResumability();
                 renewIn(leftNanos()); // No renewal can succeed, so this only reports the loss.
             }
             return;
@@ -347,7 +401,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
             }
             if (!hasEnded()) {
                 // Retry no later than the expiry, so that the loss is reported on time.
-                Duration waitMax = resumer == null ? remaining() : TimeLimit.FOREVER;
+                Duration waitMax = state == State.ACTING ? remaining() : TimeLimit.FOREVER;
                 renewAtNanos = leases.nowNanos() + waitMax.toNanos();
                 disarm = job.retry(waitMax, () -> renewIn(0));
             }
@@ -355,13 +409,13 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
     }
 
     private synchronized long leftNanos() {
-        return endReason == null ? aliveNanos - (leases.nowNanos() - renewedAtNanos) : 0;
+        return isRenewed() ? aliveNanos - (leases.nowNanos() - renewedAtNanos) : 0;
     }
 
     /** Marks the lease as permanently lost and reports that asynchronously. Never throws. */
     public void lose(String why) {
         synchronized (this) {
-            if (endReason != null) {
+            if (!isRenewed()) {
                 return;
             }
             markLost(why);
@@ -375,8 +429,8 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
     }
 
     private synchronized void markLost(String why) {
+        state = State.LOST;
         endReason = why;
-        isLost = true;
         repairAtNanos = leases.nowNanos() - Supervisor.TICK_NANOS;
     }
 
@@ -386,10 +440,10 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
      */
     private void reportLoss() {
         synchronized (this) {
-            if (isReporting) {
+            if (state != State.LOST) {
                 return;
             }
-            isReporting = true;
+            state = State.REPORTED;
         }
         try {
             String why = reason();
@@ -407,7 +461,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         } catch (Throwable internal) {
             leases.supervisor().report(internal);
             synchronized (this) {
-                isReporting = false;
+                state = State.LOST;
             }
         }
     }
@@ -419,7 +473,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
                     ? Tenure.ASKED
                     : NOT_RENEWED + " within " + Duration.ofNanos(aliveNanos).toMillis() + " ms" + lastFailure;
         }
-        return endReason == null ? "" : endReason;
+        return endReason;
     }
 
     /** Returns a suffix for messages with the reason why renewals fail, or an empty string if they do not. */
@@ -445,7 +499,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
             return releaseReason;
         }
         if (!wasHeld) {
-            return isLost || wasOverdue || isLeadership ? ReleaseReason.UNUSED : null;
+            return isLost() || wasOverdue || isLeadership ? ReleaseReason.UNUSED : null;
         }
         if (stepDownRequest.isDone()) {
             return wasOverdue || reason().equals(Tenure.ASKED)
@@ -457,7 +511,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
                     Tenure.Cause.NOT_RENEWED,
                     "no renewal succeeded within " + TimeUnit.NANOSECONDS.toMillis(aliveNanos) + " ms");
         }
-        return isLeadership ? new ReleaseReason(Tenure.Cause.RESIGNED, isLost ? reason() : "") : null;
+        return isLeadership ? new ReleaseReason(Tenure.Cause.RESIGNED, isLost() ? reason() : "") : null;
     }
 
     /** Sets a listener that is notified of the loss before the callbacks of {@link #lost}, which may block. */
@@ -493,7 +547,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
     private synchronized long remainingNanos() {
         loseIfClusterReplaced();
         long left = leftNanos();
-        if (left <= 0 && resumer == null) {
+        if (left <= 0 && state == State.ACTING) {
             lose(NOT_RENEWED);
         }
         return Math.max(0, left);
@@ -506,13 +560,15 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
 
     @Override
     public void close() {
+        boolean mustRevoke;
         boolean wasOverdue;
         synchronized (this) {
-            if (isClosed) {
+            if (revocation == Revocation.SETTLED) {
                 return;
             }
-            isClosed = true;
-            wasOverdue = endReason == null && leftNanos() <= 0;
+            mustRevoke = revocation == Revocation.NEEDED;
+            revocation = Revocation.SETTLED;
+            wasOverdue = isRenewed() && leftNanos() <= 0;
         }
         stopRenewing();
         synchronized (this) {
@@ -520,17 +576,16 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
                 interruptWorker();
             }
         }
-        if (!isGone()) {
+        if (mustRevoke) {
             leases.releases().release(id, grantor, Duration.ofNanos(4 * quarterNanos), lock, releaseReason(wasOverdue));
         }
     }
 
+    /** Notes that the servers no longer have the lease, so that closing it sends no request. */
     public synchronized void markGone() {
-        isGone = true;
-    }
-
-    private synchronized boolean isGone() {
-        return isGone;
+        if (revocation == Revocation.NEEDED) {
+            revocation = Revocation.NEEDLESS;
+        }
     }
 
     @Override
