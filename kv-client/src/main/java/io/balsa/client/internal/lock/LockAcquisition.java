@@ -33,6 +33,13 @@ import org.jspecify.annotations.Nullable;
  * cancellation revokes the lease, which removes the entry. After an internal error, {@link #recover} continues with the
  * same entry.
  *
+ * <pre>
+ *   start ─▶ begin ─▶ requestEntry ─▶ onEntryCreated ─▶ await ─▶ polled ─▶ hold
+ *              ▲       REQUESTING           │           QUEUED      │        ▲
+ *              │                            └─── the lock was free ─│────────┘
+ *              └──────── replaceEntry ◀───── the entry was lost ────┘
+ * </pre>
+ *
  * <p>The entry is {@linkplain RenewingLease#makeResumable resumable} until it holds the lock, so it keeps its position
  * through an outage. A long poll cannot tell a hung server from a busy lock, so it follows the entry's renewals.
  */
@@ -49,6 +56,21 @@ public final class LockAcquisition {
 
         /** Reports a failed call, which the acquisition retries. */
         default void retrying(BalsaException error) {}
+    }
+
+    /** The state of the queue entry. In every state, the acquisition can end with an {@link #outcome}. */
+    private enum State {
+        /** There is no entry yet. Its request is in flight, or waits for a retry or for this client's own release. */
+        REQUESTING,
+        /**
+         * Like {@link #REQUESTING}, but the caller does not wait, and the request may overtake this client's own release
+         * of the lock. An entry that does not hold the lock is therefore replaced.
+         */
+        REQUESTING_EARLY,
+        /** The entry exists, and long polls wait until it is at the head of the queue. */
+        QUEUED,
+        /** The entry holds the lock, but cannot use it because no renewal succeeds. It is replaced after one TTL. */
+        UNRENEWED
     }
 
     private final LockSpec lock;
@@ -72,23 +94,24 @@ public final class LockAcquisition {
     private final AtomicReference<@Nullable Runnable> undoRequest = new AtomicReference<>();
 
     // No lock is needed: the asynchronous steps that use these fields run one after another.
+    private volatile State state = State.REQUESTING;
     /** Holds the idempotency key, which retries reuse so that they cannot create a second queue entry. */
     private CallOptions options;
 
     private long requestedAtNanos;
-    /** Whether the caller does not wait, and its request may precede this client's own release of the lock. */
-    private boolean mayBeEarly;
     /** The cluster that responded to the last request for a queue entry. */
     private volatile @Nullable Cluster grantor;
 
+    /** Null in the two requesting states. */
     private volatile @Nullable RenewingLease queueEntry;
+
     private volatile @Nullable CompletableFuture<Holder> poll;
     private volatile BooleanSupplier isPollOutdated = () -> false;
     /** The last step that had to wait for a retry. It runs at most once. */
     private volatile Runnable delayedStep = () -> {};
 
-    /** Runs while the entry holds the lock, but cannot use it because no renewal succeeds. */
-    private volatile @Nullable TimeLimit unusedLock;
+    /** Ends the state {@link State#UNRENEWED}, and is valid only in it. */
+    private volatile @Nullable TimeLimit unrenewedLimit;
 
     private String lastError = "";
 
@@ -122,9 +145,10 @@ public final class LockAcquisition {
         return result;
     }
 
+    /** Starts a request. A caller that does not wait first lets this client's own release of the lock finish. */
     private void begin() {
         if (limit.isExpired()) {
-            mayBeEarly = leases.releases().isDelayed(lock.name());
+            state = leases.releases().isDelayed(lock.name()) ? State.REQUESTING_EARLY : State.REQUESTING;
             CompletableFuture<Boolean> released = leases.releases().pending(lock.name());
             var unused = released.whenComplete(
                     steps.after(released, options.deadline(), (done, failure) -> requestFirstEntry()));
@@ -133,56 +157,9 @@ public final class LockAcquisition {
         }
     }
 
-    private void recover() {
-        Runnable decided = outcome.get();
-        RenewingLease entry = queueEntry;
-        cancelPoll();
-        if (decided != null) {
-            decided.run();
-        } else if (isFinished()) {
-            leaveQueue();
-            steps.end();
-        } else {
-            retry("the client failed internally", entry == null ? this::requestEntry : () -> resume(entry));
-        }
-    }
-
-    private void resume(RenewingLease entry) {
-        if (entry.hasEnded()) {
-            replaceEntry();
-        } else {
-            waitInQueue(entry);
-        }
-    }
-
     private void requestFirstEntry() {
         requestedAtNanos = leases.nowNanos();
         requestEntry();
-    }
-
-    private void clientClosed() {
-        fail(Lifecycle.closed("lock " + OneLine.of(lock.name())));
-    }
-
-    private boolean isFinished() {
-        return outcome.get() != null || result.isDone() || leases.lifecycle().isClosed();
-    }
-
-    private void leaveQueue() {
-        RenewingLease left = queueEntry;
-        Runnable undo = undoRequest.getAndSet(null);
-        if (left != null) {
-            left.close();
-        } else if (undo != null) {
-            undo.run();
-        }
-    }
-
-    private void cancelPoll() {
-        CompletableFuture<Holder> running = poll;
-        if (running != null) {
-            running.cancel(false);
-        }
     }
 
     private void requestEntry() {
@@ -217,6 +194,8 @@ public final class LockAcquisition {
         RenewingLease entry =
                 new RenewingLease(lockResponse.lease(), Objects.requireNonNull(grantor), requestedAtNanos, leases);
         queueEntry = leases.startRenewing(entry.forLock(lock.name()).makeResumable(this::renewalEnded));
+        boolean mayBeEarly = state == State.REQUESTING_EARLY;
+        state = State.QUEUED;
         job.reset();
         progress.queued();
         if (isFinished()) {
@@ -230,15 +209,11 @@ public final class LockAcquisition {
         }
     }
 
-    private void renewalEnded(@Nullable Throwable failure) {
-        if (failure == null) {
-            progress.queued();
-            if (isPollOutdated.getAsBoolean()) {
-                cancelPoll(); // Its server may hang, or be out of reach.
-            }
-            delayedStep.run();
-        } else if (failure instanceof BalsaException error) {
-            progress.retrying(error);
+    private void resume(RenewingLease entry) {
+        if (entry.hasEnded()) {
+            replaceEntry();
+        } else {
+            waitInQueue(entry);
         }
     }
 
@@ -247,15 +222,7 @@ public final class LockAcquisition {
         await(entry);
     }
 
-    /** Requests a new queue entry after the previous one was lost, or came too early. */
-    private void replaceEntry() {
-        leaveQueue();
-        options = calls.defaults().withIdempotencyKey();
-        queueEntry = null;
-        unusedLock = null;
-        begin();
-    }
-
+    /** Sends one long poll, which returns when the entry holds the lock. */
     private void await(RenewingLease entry) {
         if (isFinished()) {
             return;
@@ -293,12 +260,7 @@ public final class LockAcquisition {
             progress.queued();
             hold(entry);
         } else if (failure == null) {
-            // Renewals whose responses always come too late keep the lock from everybody, so they must end.
-            TimeLimit idle = Objects.requireNonNullElseGet(unusedLock, () -> leases.limit(lock.ttl()));
-            unusedLock = idle;
-            retry(
-                    "its queue entry is not renewed" + entry.lastFailure(),
-                    idle.isExpired() ? this::replaceEntry : () -> await(entry));
+            awaitRenewal(entry);
         } else if (failure instanceof CancellationException && limit.isExpired()) {
             failWithTimeout("deadline", "no server responded" + entry.lastFailure());
         } else if (failure instanceof CancellationException) {
@@ -312,6 +274,53 @@ public final class LockAcquisition {
         } else {
             failed(failure, () -> await(entry));
         }
+    }
+
+    /** Hands the lock to the caller, unless the acquisition has already failed. */
+    private void hold(RenewingLease entry) {
+        HeldLock held = new HeldLock(lock.name(), leases.observed(kind, lock.name(), entry));
+        Runnable report = () -> {
+            result.complete(held);
+            if (result.isCompletedExceptionally()) {
+                held.close(); // The caller cancelled, and so cannot release the lock.
+            }
+            steps.end();
+        };
+        if (outcome.compareAndSet(null, report)) {
+            leases.runCallback(report);
+        }
+    }
+
+    /** Renewals whose responses always come too late keep the lock from every client, so they must end. */
+    private void awaitRenewal(RenewingLease entry) {
+        if (state == State.QUEUED) {
+            unrenewedLimit = leases.limit(lock.ttl());
+            state = State.UNRENEWED;
+        }
+        retry(
+                "its queue entry is not renewed" + entry.lastFailure(),
+                Objects.requireNonNull(unrenewedLimit).isExpired() ? this::replaceEntry : () -> await(entry));
+    }
+
+    private void renewalEnded(@Nullable Throwable failure) {
+        if (failure == null) {
+            progress.queued();
+            if (isPollOutdated.getAsBoolean()) {
+                cancelPoll(); // Its server may hang, or be out of reach.
+            }
+            delayedStep.run();
+        } else if (failure instanceof BalsaException error) {
+            progress.retrying(error);
+        }
+    }
+
+    /** Requests a new queue entry after the previous one was lost, or came too early. */
+    private void replaceEntry() {
+        leaveQueue();
+        options = calls.defaults().withIdempotencyKey();
+        queueEntry = null;
+        state = State.REQUESTING;
+        begin();
     }
 
     private void failed(Throwable failure, Runnable again) {
@@ -337,6 +346,25 @@ public final class LockAcquisition {
         }
     }
 
+    /** Continues after an internal error has dropped a step. */
+    private void recover() {
+        Runnable decided = outcome.get();
+        RenewingLease entry = queueEntry;
+        cancelPoll();
+        if (decided != null) {
+            decided.run();
+        } else if (isFinished()) {
+            leaveQueue();
+            steps.end();
+        } else {
+            retry("the client failed internally", entry == null ? this::requestEntry : () -> resume(entry));
+        }
+    }
+
+    private void clientClosed() {
+        fail(Lifecycle.closed("lock " + OneLine.of(lock.name())));
+    }
+
     private void failWithTimeout(String code, String last) {
         String message = "lock " + OneLine.of(lock.name()) + ": not acquired within " + limit
                 + (last.isEmpty() ? "" : ": " + OneLine.of(last));
@@ -355,17 +383,24 @@ public final class LockAcquisition {
         }
     }
 
-    private void hold(RenewingLease entry) {
-        HeldLock held = new HeldLock(lock.name(), leases.observed(kind, lock.name(), entry));
-        Runnable report = () -> {
-            result.complete(held);
-            if (result.isCompletedExceptionally()) {
-                held.close(); // The caller cancelled, and so cannot release the lock.
-            }
-            steps.end();
-        };
-        if (outcome.compareAndSet(null, report)) {
-            leases.runCallback(report);
+    private boolean isFinished() {
+        return outcome.get() != null || result.isDone() || leases.lifecycle().isClosed();
+    }
+
+    private void leaveQueue() {
+        RenewingLease left = queueEntry;
+        Runnable undo = undoRequest.getAndSet(null);
+        if (left != null) {
+            left.close();
+        } else if (undo != null) {
+            undo.run();
+        }
+    }
+
+    private void cancelPoll() {
+        CompletableFuture<Holder> running = poll;
+        if (running != null) {
+            running.cancel(false);
         }
     }
 }
