@@ -67,7 +67,7 @@ final class ClientBugs {
                                 "client.BarrierTest.barrierStaysClosedWhenAPartyLeavesJustBeforeItOpens")
                         .by(
                                 "client/internal/recipe/BarrierParty.java",
-                                "present.forEach(party -> all.add(Txn.present(party.key())));",
+                                "present.forEach(party -> all.add(TxnComparison.exists(party.key(), true)));",
                                 ""),
                 tested(
                                 "only a command's shell is terminated",
