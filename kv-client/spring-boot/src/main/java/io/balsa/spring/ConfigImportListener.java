@@ -66,14 +66,13 @@ final class ConfigImportListener implements ApplicationListener<SpringApplicatio
 
     private static void start(ConfigImport imported, ConfigurableApplicationContext context) {
         context.getBeanProvider(SslBundles.class).ifAvailable(imported::follow);
-        LeaderElections elections =
-                context.getBeanProvider(LeaderElections.class).getIfAvailable();
+        Candidacies elections = context.getBeanProvider(Candidacies.class).getIfAvailable();
         imported.start(context, new Application(context, elections));
     }
 
     private record Application(
             ConfigurableApplicationContext context,
-            @Nullable LeaderElections elections) implements ConfigImport.Target {
+            @Nullable Candidacies elections) implements ConfigImport.Target {
         @Override
         public void refresh(Runnable refresh) {
             if (elections == null) {

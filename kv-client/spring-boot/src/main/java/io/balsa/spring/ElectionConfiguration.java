@@ -22,19 +22,24 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 @EnableConfigurationProperties({ElectionProperties.class, HealthCheckProperties.class, JobProperties.class})
 class ElectionConfiguration {
     @Bean
-    LeaderElections balsaLeaderElections(
+    Candidacies balsaCandidacies(
             ElectionProperties properties,
             HealthCheckProperties checkProperties,
             ObjectProvider<LeaderHealthCheck> checks,
             ObjectProvider<BalsaClient> client,
             ApplicationContext context) {
-        return new LeaderElections(
+        return new Candidacies(
                 properties,
                 checkProperties,
                 () -> checks.orderedStream().toList(),
                 context.getEnvironment(),
                 client::getObject,
                 context);
+    }
+
+    @Bean
+    LeaderElections balsaLeaderElections(Candidacies candidacies) {
+        return new LeaderElections(candidacies);
     }
 
     @Bean
@@ -50,7 +55,7 @@ class ElectionConfiguration {
     }
 
     @Bean
-    JobRegistry balsaJobRegistry(LeaderElections elections, JobProperties properties) {
+    JobRegistry balsaJobRegistry(Candidacies elections, JobProperties properties) {
         return new JobRegistry(elections, properties);
     }
 
@@ -61,7 +66,7 @@ class ElectionConfiguration {
     }
 
     @Bean
-    ApplicationListener<AvailabilityChangeEvent<?>> balsaCandidacy(LeaderElections elections) {
+    ApplicationListener<AvailabilityChangeEvent<?>> balsaCandidacy(Candidacies elections) {
         return event -> {
             if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
                 elections.applicationIsReady();

@@ -30,7 +30,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param electionTimeout Range of the Raft election timeout.
  * @param settings Other server settings, by their keys in the server's configuration file, such as quota-mb.
  */
-@ConfigurationProperties(prefix = EmbeddedProperties.PREFIX, ignoreUnknownFields = false)
+@ConfigurationProperties(prefix = "balsa.embedded", ignoreUnknownFields = false)
 public record EmbeddedProperties(
         @Nullable Boolean enabled,
         @Nullable String id,
@@ -48,8 +48,6 @@ public record EmbeddedProperties(
         @DefaultValue Tls tls,
         @DefaultValue ElectionTimeout electionTimeout,
         @DefaultValue Map<String, String> settings) {
-
-    static final String PREFIX = "balsa.embedded";
 
     /**
      * The PEM files that enable TLS for clients and between nodes. Set all three or none.

@@ -30,7 +30,7 @@ final class JobMonitor implements AutoCloseable {
 
     private final BackgroundLog background = new BackgroundLog();
     private final JobRegistry registry;
-    private final LeaderElections elections;
+    private final Candidacies elections;
     private final AtomicBoolean started = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Map<Job, Streak> streaks = new HashMap<>();

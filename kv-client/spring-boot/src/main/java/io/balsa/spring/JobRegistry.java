@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 final class JobRegistry {
     private record Entry(Job job, String method) {}
 
-    private final LeaderElections elections;
+    private final Candidacies elections;
     private final JobProperties properties;
     private final List<JobTimer> timers = new CopyOnWriteArrayList<>();
     private volatile boolean knowsSchedules = true;
@@ -21,7 +21,7 @@ final class JobRegistry {
     private final Map<List<String>, Entry> jobs = new HashMap<>();
     private final List<Consumer<Job>> listeners = new ArrayList<>();
 
-    JobRegistry(LeaderElections elections, JobProperties properties) {
+    JobRegistry(Candidacies elections, JobProperties properties) {
         this.elections = elections;
         this.properties = properties;
     }
@@ -30,7 +30,7 @@ final class JobRegistry {
         return properties;
     }
 
-    LeaderElections elections() {
+    Candidacies elections() {
         return elections;
     }
 

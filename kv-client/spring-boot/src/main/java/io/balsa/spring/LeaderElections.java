@@ -1,29 +1,11 @@
 package io.balsa.spring;
 
-import io.balsa.client.BalsaClient;
-import io.balsa.client.DistributedLock;
-import io.balsa.client.HealthCheck;
 import io.balsa.client.Held;
-import io.balsa.client.internal.support.CheckFailedException;
-import java.lang.management.ManagementFactory;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.Environment;
-import org.springframework.util.StringUtils;
 
 /**
  * The elections in which this application instance takes part. The starter provides this bean, which is thread-safe.
@@ -32,46 +14,10 @@ import org.springframework.util.StringUtils;
  * the first phase of shutdown, while the client and all other beans are still available.
  */
 public final class LeaderElections implements SmartLifecycle {
-    private final ElectionProperties properties;
-    private final HealthCheckProperties checkProperties;
-    private final Supplier<List<LeaderHealthCheck>> checks;
-    private final Environment environment;
-    private final Supplier<BalsaClient> client;
-    private final ApplicationEventPublisher events;
-    private final Set<String> names = ConcurrentHashMap.newKeySet();
-    /** The elections that were joined explicitly. The others require an active schedule. */
-    private final Set<String> joined = ConcurrentHashMap.newKeySet();
+    private final Candidacies candidacies;
 
-    private final Map<String, Integer> activeSchedules = new ConcurrentHashMap<>();
-    private final Map<String, Candidate> candidates = new ConcurrentHashMap<>();
-    private final List<Runnable> termListeners = new CopyOnWriteArrayList<>();
-    private final List<Consumer<String>> joinListeners = new CopyOnWriteArrayList<>();
-    private volatile boolean running;
-    private volatile boolean ready;
-    private volatile @Nullable BalsaClient balsa;
-    private volatile @Nullable Long refreshStartNanos;
-
-    /**
-     * Takes the client as a supplier and looks it up only to join an election, because an application without elections
-     * may define several client beans.
-     */
-    LeaderElections(
-            ElectionProperties properties,
-            HealthCheckProperties checkProperties,
-            Supplier<List<LeaderHealthCheck>> checks,
-            Environment environment,
-            Supplier<BalsaClient> client,
-            ApplicationEventPublisher events) {
-        this.properties = properties;
-        this.checkProperties = checkProperties;
-        this.checks = checks;
-        this.environment = environment;
-        this.client = client;
-        this.events = events;
-        this.ready = !properties.awaitReadiness();
-        if (StringUtils.hasText(properties.name())) {
-            join(defaultName());
-        }
+    LeaderElections(Candidacies candidacies) {
+        this.candidacies = candidacies;
     }
 
     /**
@@ -82,56 +28,7 @@ public final class LeaderElections implements SmartLifecycle {
      * @throws IllegalArgumentException if the name is blank
      */
     public void join(String election) {
-        declare(election);
-        joined.add(election);
-        startCandidate(election);
-    }
-
-    /** Makes an election known, without joining it. */
-    void declare(String election) {
-        if (!StringUtils.hasText(election)) {
-            throw new IllegalArgumentException("The name of an election must not be blank");
-        }
-        if (names.add(election)) {
-            joinListeners.forEach(listener -> listener.accept(election));
-        }
-    }
-
-    void scheduleAdded(String election) {
-        activeSchedules.merge(election, 1, Integer::sum);
-        startCandidate(election);
-    }
-
-    void scheduleRemoved(String election) {
-        activeSchedules.merge(election, -1, Integer::sum);
-    }
-
-    /** Runs a refresh of beans, which removes their schedules for a while, without leaving any election for that. */
-    void keepCandidaciesDuring(Runnable refresh) {
-        List<String> kept = names.stream().filter(this::wantsToLead).toList();
-        kept.forEach(election -> activeSchedules.merge(election, 1, Integer::sum));
-        refreshStartNanos = System.nanoTime();
-        try {
-            refresh.run();
-        } finally {
-            refreshStartNanos = null;
-            kept.forEach(this::scheduleRemoved);
-        }
-    }
-
-    /** Returns whether a refresh is running that has taken less than {@code limit} so far. */
-    boolean isRefreshingWithin(Duration limit) {
-        Long start = refreshStartNanos;
-        return start != null && Duration.ofNanos(System.nanoTime() - start).compareTo(limit) < 0;
-    }
-
-    boolean wantsToLead(String election) {
-        return joined.contains(election) || activeSchedules.getOrDefault(election, 0) > 0;
-    }
-
-    /** Returns whether this instance takes part in elections now. */
-    boolean isActive() {
-        return running && ready && properties.enabled();
+        candidacies.join(election);
     }
 
     /**
@@ -141,7 +38,7 @@ public final class LeaderElections implements SmartLifecycle {
      * @throws IllegalStateException if there is no default election, or this instance has not joined it
      */
     public boolean isLeader() {
-        return isLeader(defaultName());
+        return isLeader(candidacies.defaultName());
     }
 
     /**
@@ -153,7 +50,7 @@ public final class LeaderElections implements SmartLifecycle {
      * @throws IllegalStateException if this instance has not joined the election
      */
     public boolean isLeader(String election) {
-        return term(election).isPresent();
+        return candidacies.isLeader(election);
     }
 
     /**
@@ -167,7 +64,7 @@ public final class LeaderElections implements SmartLifecycle {
      */
     public boolean runIfLeader(String election, Consumer<Held> task) {
         Objects.requireNonNull(task, "task is null");
-        return run(election, () -> {
+        return candidacies.run(election, () -> {
             Term.Run run = Term.currentRun().orElseThrow();
             try {
                 task.accept(LeaderContext.held());
@@ -179,147 +76,15 @@ public final class LeaderElections implements SmartLifecycle {
         });
     }
 
-    <X extends Throwable> boolean run(String election, Term.Task<X> task) throws X {
-        Optional<Term.Run> run = term(election).flatMap(Term::tryEnter);
-        if (run.isPresent()) {
-            run.get().execute(task);
-        }
-        return run.isPresent();
-    }
-
-    Optional<Term> term(String election) {
-        if (!names.contains(election)) {
-            throw new IllegalStateException("This instance has not joined the election '" + election
-                    + "'. Call LeaderElections.join, or set balsa.election.name.");
-        }
-        return candidate(election).flatMap(Candidate::term);
-    }
-
-    Optional<Candidate> candidate(String election) {
-        return Optional.ofNullable(candidates.get(election));
-    }
-
-    /**
-     * Returns the name of the default election. There is no constant fallback, because two applications that shared an
-     * election would suppress each other's jobs.
-     */
-    String defaultName() {
-        String name = StringUtils.hasText(properties.name())
-                ? properties.name()
-                : environment.getProperty("spring.application.name");
-        if (name == null || name.isBlank()) {
-            throw new IllegalStateException("The default election has no name. Set spring.application.name or"
-                    + " balsa.election.name, or name the election, as in @LeaderOnly(\"reports\").");
-        }
-        return name;
-    }
-
-    /** Returns the candidates by election name, in alphabetical order. */
-    Map<String, Candidate> candidates() {
-        return new TreeMap<>(candidates);
-    }
-
-    boolean isCandidate(String election) {
-        return running && candidates.containsKey(election);
-    }
-
-    /** Returns the client. This instance must have been a candidate. */
-    BalsaClient client() {
-        return Objects.requireNonNull(balsa);
-    }
-
-    /** Reports the names of all current and future elections, possibly more than once. */
-    void subscribe(Consumer<String> listener) {
-        joinListeners.add(listener);
-        names.forEach(listener);
-    }
-
-    /** Adds a listener that is called whenever this instance becomes the leader of any election. It must not block. */
-    void addTermListener(Runnable listener) {
-        termListeners.add(listener);
-    }
-
-    void removeTermListener(Runnable listener) {
-        termListeners.remove(listener);
-    }
-
-    /** Starts the candidacies that {@code balsa.election.await-readiness} has delayed. */
-    void applicationIsReady() {
-        ready = true;
-        names.forEach(this::startCandidate);
-    }
-
     @Override
     public void start() {
-        synchronized (this) {
-            if (running) {
-                return;
-            }
-            candidates.clear();
-            running = true;
-        }
-        names.forEach(this::startCandidate);
-    }
-
-    private void startCandidate(String election) {
-        if (!isActive() || !wantsToLead(election)) {
-            return;
-        }
-        BalsaClient found = client.get(); // May create beans, so no lock must be held.
-        balsa = found;
-        HealthCheck check = healthCheck(election, checks.get());
-        synchronized (this) {
-            if (running && !candidates.containsKey(election)) {
-                DistributedLock lock =
-                        found.lock(election).ttl(properties.ttl()).value(value());
-                candidates.put(
-                        election,
-                        new Candidate(lock, check, events, this::termBegan, properties.shutdownGracePeriod()));
-            }
-        }
-    }
-
-    /** Returns the condition for being a candidate, or null if there is none. */
-    private @Nullable HealthCheck healthCheck(String election, List<LeaderHealthCheck> beans) {
-        if (beans.isEmpty() && joined.contains(election)) {
-            return null;
-        }
-        // A check that fails because the application is stopping must not shorten the grace period.
-        return HealthCheck.of(() -> !running || mayLead(election, beans))
-                .interval(checkProperties.interval())
-                .timeout(checkProperties.timeout())
-                .failureThreshold(checkProperties.failureThreshold());
-    }
-
-    private boolean mayLead(String election, List<LeaderHealthCheck> beans) throws Exception {
-        if (!wantsToLead(election)) {
-            throw new CheckFailedException("no job of this election has an active schedule on this instance", "");
-        }
-        for (LeaderHealthCheck bean : beans) {
-            if (!bean.isHealthy(election)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Synchronized, because a candidate can win before {@link #startCandidate} has registered it. */
-    private synchronized void termBegan() {
-        termListeners.forEach(Runnable::run);
-    }
-
-    /** Returns the text that identifies this instance to other clients. */
-    String value() {
-        String value = properties.value() != null ? properties.value() : environment.getProperty("balsa.embedded.id");
-        return value != null && !value.isBlank()
-                ? value
-                : ManagementFactory.getRuntimeMXBean().getName();
+        candidacies.start();
     }
 
     @Override
     public void stop() {
         // In a ForkJoinPool, join() would run other tasks on this thread.
-        CompletableFuture<Void> left = leaveAll();
+        CompletableFuture<Void> left = candidacies.leaveAll();
         Phaser done = new Phaser(1);
         var unused = left.whenComplete((result, failure) -> done.arrive());
         done.awaitAdvance(0);
@@ -328,17 +93,11 @@ public final class LeaderElections implements SmartLifecycle {
 
     @Override
     public void stop(Runnable callback) {
-        var unused = leaveAll().whenComplete((result, failure) -> callback.run());
-    }
-
-    private synchronized CompletableFuture<Void> leaveAll() {
-        running = false;
-        return CompletableFuture.allOf(
-                candidates.values().stream().map(candidate -> candidate.stop()).toArray(CompletableFuture<?>[]::new));
+        var unused = candidacies.leaveAll().whenComplete((result, failure) -> callback.run());
     }
 
     @Override
     public boolean isRunning() {
-        return running;
+        return candidacies.isRunning();
     }
 }

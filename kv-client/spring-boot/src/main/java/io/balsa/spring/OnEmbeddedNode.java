@@ -15,16 +15,18 @@ import org.springframework.util.StringUtils;
  * external cluster.
  */
 final class OnEmbeddedNode extends SpringBootCondition {
+    private static final String PREFIX = "balsa.embedded";
     private static final String NODE_CLASS = "io.balsa.embedded.BalsaNode";
 
     static boolean isEnabled(Binder binder) {
-        return binder.bind(EmbeddedProperties.PREFIX + ".enabled", Boolean.class)
-                .orElseGet(() -> binder
-                        .bind(EmbeddedProperties.PREFIX, Bindable.mapOf(String.class, String.class))
-                        .orElseGet(Map::of)
-                        .values()
-                        .stream()
-                        .anyMatch(StringUtils::hasText));
+        return binder.bind(PREFIX + ".enabled", Boolean.class)
+                .orElseGet(() ->
+                        binder
+                                .bind(PREFIX, Bindable.mapOf(String.class, String.class))
+                                .orElseGet(Map::of)
+                                .values()
+                                .stream()
+                                .anyMatch(StringUtils::hasText));
     }
 
     @Override

@@ -29,7 +29,7 @@ final class Term {
     // Guarded by this.
     private final List<Run> runs = new ArrayList<>();
     /** The jobs that have had a run since the term began to drain. */
-    private final Set<Job> drainingJobs = new HashSet<>();
+    private final Set<Object> drainingJobs = new HashSet<>();
 
     private boolean draining;
     private boolean ended;
@@ -79,8 +79,10 @@ final class Term {
      *
      * <p>While a long run delays the resignation, no other instance can lead, so a draining term continues to admit
      * scheduled runs. Only one run of each job can prolong that, or overlapping jobs would do so indefinitely.
+     *
+     * @param job identifies the job among those of this election
      */
-    synchronized Optional<Run> tryReserve(Job job) {
+    synchronized Optional<Run> tryReserve(Object job) {
         if (!isActive() || (draining && runs.stream().noneMatch(run -> run.prolongsDrain))) {
             return Optional.empty();
         }
@@ -139,7 +141,7 @@ final class Term {
 
     /** One execution of a method or listener. */
     final class Run {
-        private final @Nullable Job job;
+        private final @Nullable Object job;
         private final boolean prolongsDrain;
         private volatile boolean interrupted;
         private @Nullable Run outer;
@@ -147,7 +149,7 @@ final class Term {
         // Guarded by the term.
         private @Nullable Thread thread;
 
-        private Run(@Nullable Thread thread, @Nullable Job job, boolean prolongsDrain) {
+        private Run(@Nullable Thread thread, @Nullable Object job, boolean prolongsDrain) {
             this.thread = thread;
             this.job = job;
             this.prolongsDrain = prolongsDrain;

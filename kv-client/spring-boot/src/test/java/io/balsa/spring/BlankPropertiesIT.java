@@ -50,7 +50,7 @@ final class BlankPropertiesIT {
             }
             assertThat(instance.context.containsBean("balsaLockRegistry")).isTrue();
             assertThat(instance.context.containsBean("balsaNode")).isFalse();
-            assertThat(instance.elections().value()).isNotBlank();
+            assertThat(instance.context.getBean(Candidacies.class).value()).isNotBlank();
         }
     }
 

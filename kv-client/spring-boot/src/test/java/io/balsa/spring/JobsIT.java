@@ -487,10 +487,10 @@ class JobsIT {
     }
 
     static class WarmUp implements ApplicationRunner {
-        private final LeaderElections elections;
+        private final Candidacies elections;
         boolean wasCandidate = true;
 
-        WarmUp(LeaderElections elections) {
+        WarmUp(Candidacies elections) {
             this.elections = elections;
         }
 

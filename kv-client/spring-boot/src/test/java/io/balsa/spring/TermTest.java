@@ -106,8 +106,8 @@ class TermTest {
 
     @Test
     void eachJobProlongsTheDrainOnlyOnce() {
-        Job slow = new Job("jobs", "slow", false, Duration.ZERO);
-        Job quick = new Job("jobs", "quick", false, Duration.ZERO);
+        Object slow = new Object();
+        Object quick = new Object();
         Term.Run first = term.tryReserve(slow).orElseThrow();
         term.drain();
         Term.Run second = term.tryReserve(quick).orElseThrow();
