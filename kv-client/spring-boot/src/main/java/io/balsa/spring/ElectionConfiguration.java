@@ -1,6 +1,13 @@
 package io.balsa.spring;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.spring.internal.election.Candidacies;
+import io.balsa.spring.internal.election.TransactionGuard;
+import io.balsa.spring.internal.job.JobMetrics;
+import io.balsa.spring.internal.job.JobMonitor;
+import io.balsa.spring.internal.job.JobRegistry;
+import io.balsa.spring.internal.job.JobSchedulingPostProcessor;
+import io.balsa.spring.internal.job.LeaderOnlyPostProcessor;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;

@@ -1,6 +1,8 @@
 package io.balsa.spring;
 
 import io.balsa.client.Held;
+import io.balsa.spring.internal.election.Term;
+import io.balsa.spring.internal.job.ScheduledRun;
 import java.time.Instant;
 
 /**

@@ -1,6 +1,8 @@
 package io.balsa.spring;
 
 import io.balsa.client.Held;
+import io.balsa.spring.internal.election.Candidacies;
+import io.balsa.spring.internal.election.Term;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;

@@ -3,6 +3,7 @@ package io.balsa.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.spring.internal.election.Candidacies;
 import io.balsa.spring.lock.BalsaLockAutoConfiguration;
 import io.balsa.spring.lock.LockProperties;
 import java.io.IOException;

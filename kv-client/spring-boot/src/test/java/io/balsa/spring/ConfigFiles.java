@@ -3,6 +3,7 @@ package io.balsa.spring;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnOperation;
 import io.balsa.junit.TestCluster;
+import io.balsa.spring.internal.health.BalsaHealth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

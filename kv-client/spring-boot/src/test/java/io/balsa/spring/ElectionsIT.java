@@ -17,6 +17,8 @@ import io.balsa.client.Held;
 import io.balsa.client.Holder;
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
+import io.balsa.spring.internal.election.Candidate;
+import io.balsa.spring.internal.job.Jobs;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;

@@ -12,6 +12,7 @@ import io.balsa.client.Held;
 import io.balsa.client.Holder;
 import io.balsa.embedded.BalsaNode;
 import io.balsa.process.Ports;
+import io.balsa.spring.internal.job.Jobs;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.InputStream;
 import java.net.URI;

@@ -4,8 +4,8 @@ import java.util.Map;
 import org.springframework.context.ApplicationContext;
 
 /** What the actuator's health endpoint reports for Balsa. Read by reflection, because its types depend on the version. */
-record Health(String status, Map<?, ?> details) {
-    static Health of(ApplicationContext context) {
+public record Health(String status, Map<?, ?> details) {
+    public static Health of(ApplicationContext context) {
         try {
             Object endpoint = context.getBean("healthEndpoint");
             Object health = endpoint.getClass()

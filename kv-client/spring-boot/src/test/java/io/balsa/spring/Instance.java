@@ -29,7 +29,7 @@ import org.springframework.core.annotation.Order;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /** One running instance of an application, with the leadership events that it has received. */
-final class Instance implements AutoCloseable {
+public final class Instance implements AutoCloseable {
     /** Few auto-configurations, so that an instance starts quickly. */
     @EnableScheduling
     @ImportAutoConfiguration({
@@ -40,8 +40,8 @@ final class Instance implements AutoCloseable {
     })
     static class Application {}
 
-    static class Recorder {
-        final BlockingQueue<LeadershipEvent> events = new LinkedBlockingQueue<>();
+    public static class Recorder {
+        public final BlockingQueue<LeadershipEvent> events = new LinkedBlockingQueue<>();
 
         @EventListener
         @Order(Ordered.HIGHEST_PRECEDENCE)
@@ -50,12 +50,12 @@ final class Instance implements AutoCloseable {
         }
     }
 
-    final Recorder recorder = new Recorder();
+    public final Recorder recorder = new Recorder();
     final SpringApplication application;
-    final ConfigurableApplicationContext context;
+    public final ConfigurableApplicationContext context;
 
     /** @param beans objects, or classes for Spring to instantiate */
-    Instance(List<String> properties, Object... beans) {
+    public Instance(List<String> properties, Object... beans) {
         ApplicationContextInitializer<GenericApplicationContext> registration = starting -> {
             register(starting, Recorder.class, recorder);
             for (Object bean : beans) {
@@ -83,23 +83,23 @@ final class Instance implements AutoCloseable {
         context.registerBean(type, () -> type.cast(bean));
     }
 
-    static void eventually(Callable<Boolean> condition) {
+    public static void eventually(Callable<Boolean> condition) {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(10))
                 .until(condition);
     }
 
-    static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
+    public static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
         return Objects.requireNonNull(queue.poll(1, TimeUnit.MINUTES), "nothing arrived within a minute");
     }
 
-    <T extends LeadershipEvent> T nextEvent(Class<T> type) throws InterruptedException {
+    public <T extends LeadershipEvent> T nextEvent(Class<T> type) throws InterruptedException {
         LeadershipEvent event = next(recorder.events);
         assertThat(event).isInstanceOf(type);
         return type.cast(event);
     }
 
-    LeaderElections elections() {
+    public LeaderElections elections() {
         return context.getBean(LeaderElections.class);
     }
 
@@ -112,7 +112,7 @@ final class Instance implements AutoCloseable {
     }
 
     /** Returns once the shutdown has reached the elections. */
-    CompletableFuture<Void> beginClose() {
+    public CompletableFuture<Void> beginClose() {
         LeaderElections elections = elections();
         CompletableFuture<Void> closed = CompletableFuture.runAsync(this::close, task -> new Thread(task).start());
         eventually(() -> !elections.isRunning());

@@ -7,23 +7,23 @@ import java.time.ZoneOffset;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** A clock that changes only when a test sets it. Each application instance has its own, so they can disagree. */
-final class ManualClock extends Clock {
+public final class ManualClock extends Clock {
     private volatile Instant now;
 
-    ManualClock(String time) {
+    public ManualClock(String time) {
         now = time(time);
     }
 
     /** Parses a day of January 2027 and a time, such as {@code 02T00:00}. */
-    static Instant time(String text) {
+    public static Instant time(String text) {
         return Instant.parse("2027-01-" + text + ":00Z");
     }
 
-    void set(String time) {
+    public void set(String time) {
         now = time(time);
     }
 
-    ThreadPoolTaskScheduler scheduler() {
+    public ThreadPoolTaskScheduler scheduler() {
         ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
         scheduler.setClock(this);
         return scheduler;

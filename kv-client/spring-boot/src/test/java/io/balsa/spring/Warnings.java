@@ -11,8 +11,8 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 
 /** A bean that collects the starter's warnings and errors. */
-final class Warnings extends AppenderBase<ILoggingEvent> implements InitializingBean, DisposableBean {
-    final List<String> messages = new CopyOnWriteArrayList<>();
+public final class Warnings extends AppenderBase<ILoggingEvent> implements InitializingBean, DisposableBean {
+    public final List<String> messages = new CopyOnWriteArrayList<>();
     final List<String> errors = new CopyOnWriteArrayList<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.spring");
 
