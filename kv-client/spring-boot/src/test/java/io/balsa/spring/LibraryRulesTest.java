@@ -1,5 +1,6 @@
 package io.balsa.spring;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -28,6 +29,18 @@ final class LibraryRulesTest {
                         .filter(LibraryRulesTest::mayRunOtherTasks)
                         .map(access -> access.getOriginOwner().getName()))
                 .containsOnly("io.balsa.client.internal.support.FutureWaits");
+    }
+
+    @Test
+    void internalPackagesOfTheStarterFormNoCycle() {
+        JavaClasses starter = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .importPackagesOf(LeaderOnly.class);
+
+        slices().matching("io.balsa.spring.internal.(*)")
+                .should()
+                .beFreeOfCycles()
+                .check(starter);
     }
 
     private static boolean mayRunOtherTasks(JavaAccess<?> access) {

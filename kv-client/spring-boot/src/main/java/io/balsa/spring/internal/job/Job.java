@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link LeaderOnly} method of one bean, and its statistics on this instance. Thread-safe. */
+/** A {@code @LeaderOnly} method of one bean, and its statistics on this instance. Thread-safe. */
 public final class Job {
     enum Skip {
         NOT_LEADER,

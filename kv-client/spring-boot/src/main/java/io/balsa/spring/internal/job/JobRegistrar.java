@@ -19,7 +19,7 @@ import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.config.Task;
 
-/** Passes the tasks of {@link LeaderOnly} methods to {@link JobTimer}s, and schedules all others as usual. */
+/** Passes the tasks of {@code @LeaderOnly} methods to {@link JobTimer}s, and schedules all others as usual. */
 final class JobRegistrar extends ScheduledTaskRegistrar {
     private static final ThreadLocal<@Nullable BiFunction<Schedule, Runnable, JobTimer>> TIMERS = new ThreadLocal<>();
 

@@ -18,7 +18,7 @@ import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.util.StringValueResolver;
 
 /**
- * Extends Spring's processor of {@code @Scheduled}, so that the stored record determines when a {@link LeaderOnly}
+ * Extends Spring's processor of {@code @Scheduled}, so that the stored record determines when a {@code @LeaderOnly}
  * method runs. An interceptor alone could not do that: it neither knows the scheduled time nor can start a run.
  */
 public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPostProcessor {

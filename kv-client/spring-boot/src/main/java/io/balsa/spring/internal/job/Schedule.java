@@ -49,7 +49,7 @@ sealed interface Schedule {
         return other != null && other.isAfter(time) ? other : time;
     }
 
-    /** Delegates to Spring's trigger, so time zones and daylight saving work as without {@link LeaderOnly}. */
+    /** Delegates to Spring's trigger, so time zones and daylight saving work as without {@code @LeaderOnly}. */
     record Cron(Trigger trigger) implements Schedule {
         @Override
         public @Nullable Instant next(JobRecord last, Times times) {

@@ -1,0 +1,8 @@
+/**
+ * Implements {@code @LeaderOnly}. {@code LeaderOnlyPostProcessor} registers each method as a {@code Job}, a
+ * {@code JobTimer} claims the runs of each schedule in the {@code JobStore}, and {@code JobMonitor} reports blocked jobs.
+ */
+@NullMarked
+package io.balsa.spring.internal.job;
+
+import org.jspecify.annotations.NullMarked;
