@@ -1,5 +1,6 @@
 package io.balsa.client.internal.routing;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -40,7 +41,7 @@ final class EndpointStatus {
     private volatile long failedAtNanos;
 
     State state() {
-        return state.get();
+        return Objects.requireNonNull(state.get());
     }
 
     void recordResponse(long nowNanos) {
