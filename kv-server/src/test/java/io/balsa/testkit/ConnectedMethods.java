@@ -1,5 +1,6 @@
 package io.balsa.testkit;
 
+import io.balsa.client.TypedCache;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -30,6 +31,7 @@ public final class ConnectedMethods {
         }
         return types.stream()
                 .filter(type -> Modifier.isPublic(type.getModifiers()))
+                .filter(type -> type != TypedCache.class) // It only decodes what CachedPrefix also reads.
                 .filter(type -> Stream.of(type.getDeclaredFields())
                         .anyMatch(field -> CONNECTED
                                 .matcher(field.getType().getSimpleName())
