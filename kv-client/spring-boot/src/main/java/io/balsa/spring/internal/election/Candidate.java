@@ -21,7 +21,7 @@ import org.springframework.context.ApplicationEventPublisher;
  * that blocks can delay the interrupts when leadership is lost.
  */
 public final class Candidate {
-    private static final Log LOG = LogFactory.getLog(Candidate.class);
+    private static final Log LOG = LogFactory.getLog("io.balsa.spring.Candidate");
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
     private static final long POLL_MILLIS = 1_000;
     private static final long MEMORY_PAUSE_MILLIS = 250;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One uninterrupted period of leadership, and the threads that run under it. Thread-safe. */
 public final class Term {
-    private static final Log LOG = LogFactory.getLog(Term.class);
+    private static final Log LOG = LogFactory.getLog("io.balsa.spring.Term");
     private static final ThreadLocal<Term.@Nullable Run> INNERMOST = new ThreadLocal<>();
 
     @FunctionalInterface

@@ -13,7 +13,7 @@ import org.springframework.context.ApplicationEventPublisher;
 
 /** Publishes the two events of one term in order, on a dedicated thread. */
 final class TermEvents {
-    private static final Log LOG = LogFactory.getLog(TermEvents.class);
+    private static final Log LOG = LogFactory.getLog("io.balsa.spring.TermEvents");
     private static final long POLL_MILLIS = 100;
 
     private final Term term;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the scheduler's threads and the timers may be the ones that hang.
  */
 public final class JobMonitor implements AutoCloseable {
-    private static final Log LOG = LogFactory.getLog(JobMonitor.class);
+    private static final Log LOG = LogFactory.getLog("io.balsa.spring.JobMonitor");
     private static final long POLL_MILLIS = 500;
     private static final long POLLS_PER_WARNING = Duration.ofMinutes(10).toMillis() / POLL_MILLIS;
 

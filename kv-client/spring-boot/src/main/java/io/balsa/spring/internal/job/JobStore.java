@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * They also compare the revision, so that a delayed write cannot overwrite a later one of the same leader.
  */
 final class JobStore {
-    private static final Log LOG = LogFactory.getLog(JobStore.class);
+    private static final Log LOG = LogFactory.getLog("io.balsa.spring.JobStore");
     private static final long REFRESH_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final JobRegistry registry;

@@ -25,7 +25,7 @@ import org.springframework.scheduling.TaskScheduler;
  * counts skips, on a local schedule. A leader that is not allowed to record runs also uses the local schedule.
  */
 final class JobTimer {
-    private static final Log LOG = LogFactory.getLog(JobTimer.class);
+    private static final Log LOG = LogFactory.getLog("io.balsa.spring.JobTimer");
     /** The longest wait, after which the timer retries a failed request or notices a change of the wall clock. */
     private static final Duration POLL = Duration.ofSeconds(1);
 

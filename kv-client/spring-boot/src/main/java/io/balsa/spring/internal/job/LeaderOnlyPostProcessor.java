@@ -39,7 +39,7 @@ import org.springframework.util.Assert;
 @SuppressWarnings("serial") // Spring's base class is serializable, but post-processors are never serialized.
 public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements DestructionAwareBeanPostProcessor {
-    private static final Log LOG = LogFactory.getLog(LeaderOnlyPostProcessor.class);
+    private static final Log LOG = LogFactory.getLog("io.balsa.spring.LeaderOnlyPostProcessor");
 
     private final ApplicationContext context;
     private final Map<Class<?>, Map<Method, LeaderOnly>> methodsByClass = new ConcurrentHashMap<>();
