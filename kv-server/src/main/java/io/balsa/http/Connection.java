@@ -501,6 +501,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return PeerCertificate.of(channel);
     }
 
+    boolean hasInputEnded() {
+        return hasInputEnded;
+    }
+
     boolean isShuttingDown() {
         return shuttingDown;
     }

@@ -37,8 +37,8 @@ final class Dispatcher {
     static final String ENCODER = "responseEncoder";
 
     /**
-     * The {@code Connection} header of the Java client. Proxies replace this header, or at least remove its first
-     * option, so the value shows that the client is connected directly.
+     * The {@code Connection} header of the Java client. Proxies replace it, or remove its first option or the
+     * {@code Keep-Alive} header that this names, so the two headers show that the client is connected directly.
      */
     private static final String JAVA_CLIENT = "keep-alive, balsa-java";
 
@@ -288,7 +288,9 @@ final class Dispatcher {
 
     /** Returns whether a request comes directly from a Java client that has had a response, and so names its cluster. */
     private static boolean isFromJavaClient(HttpHeaders headers) {
-        return JAVA_CLIENT.equals(headers.get(HttpHeaderNames.CONNECTION)) && headers.contains(RequestHead.CLUSTER);
+        return JAVA_CLIENT.equals(headers.get(HttpHeaderNames.CONNECTION))
+                && headers.contains("Keep-Alive")
+                && headers.contains(RequestHead.CLUSTER);
     }
 
     /** Rejects a request whose request line or headers cannot be decoded. */

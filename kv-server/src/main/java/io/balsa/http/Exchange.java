@@ -130,6 +130,11 @@ public final class Exchange {
         }
     }
 
+    /** Returns whether the client has closed its sending side, which usually means that it has left. */
+    public boolean mayBeDeserted() {
+        return connection.hasInputEnded();
+    }
+
     /** Returns the client's verified certificate, or null if it presented none. */
     public @Nullable PeerCertificate clientCertificate() {
         return connection.peerCertificate();

@@ -101,9 +101,10 @@ public final class RequestHead {
                 throw bad("the Raft-Forward header must be true or false");
             }
         }
-        String since = last(IDEMPOTENCY_SINCE);
-        if (since != null && !since.matches("[0-9]{1,18}")) {
-            throw bad("Idempotency-Since must be a revision number, as returned in the Kv-Revision header");
+        for (String since : all(IDEMPOTENCY_SINCE)) {
+            if (!since.matches("[0-9]{1,18}")) {
+                throw bad("Idempotency-Since must be a revision number, as returned in the Kv-Revision header");
+            }
         }
     }
 

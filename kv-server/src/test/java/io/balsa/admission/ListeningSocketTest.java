@@ -14,12 +14,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ListeningSocketTest {
     private static final int RESERVE = 8;
     private static final int CLIENTS = 100;
+    private static final ConditionFactory SOON = await().pollInSameThread().pollInterval(Duration.ofMillis(1));
 
     private final ListeningSocket listening = new ListeningSocket(RESERVE);
     private final List<Channel> accepted = new CopyOnWriteArrayList<>();
@@ -33,14 +35,14 @@ final class ListeningSocketTest {
             int port = listen(vertx);
             for (int i = 0; i < CLIENTS; i++) {
                 clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
-                await().until(() -> !accepted.isEmpty());
+                SOON.until(() -> !accepted.isEmpty());
             }
             await().during(Duration.ofMillis(200)).until(() -> accepted.size() >= RESERVE + 32);
             assertThat(accepted).hasSizeLessThanOrEqualTo(1 + RESERVE + 32 + 16); // NIO accepts up to 16 at once.
 
             for (int i = 0; i < CLIENTS; i++) {
                 int next = i;
-                await().until(() -> accepted.size() > next);
+                SOON.until(() -> accepted.size() > next);
                 if (next % 2 == 0) {
                     listening.admitted(accepted.get(next));
                 } else {

@@ -49,7 +49,9 @@ class ClientLimitsTest {
             }
             try (RawConnection third = new RawConnection(server.port)) {
                 String ofJavaClient = GET.replace(
-                        "Host:", "Raft-Cluster: " + new UUID(0, 1) + "\r\nConnection: keep-alive, balsa-java\r\nHost:");
+                        "Host:",
+                        "Raft-Cluster: " + new UUID(0, 1)
+                                + "\r\nConnection: keep-alive, balsa-java\r\nKeep-Alive: client=balsa-java\r\nHost:");
                 assertThat(third.send(ofJavaClient).readResponse())
                         .startsWith("HTTP/1.1 503 ")
                         .contains("--client-connections");

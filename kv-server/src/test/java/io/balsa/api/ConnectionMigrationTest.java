@@ -398,6 +398,23 @@ class ConnectionMigrationTest {
     }
 
     @Test
+    void requestsThatBeginAfterTheClientHasStoppedSendingNeitherLockNorWait() throws IOException {
+        String lock = "POST /v1/locks/b HTTP/1.1\r\n" + HOST + "Content-Length: 13\r\n\r\n{\"ttl\":\"60s\"}";
+        try (RawConnection wire = wire()) {
+            server.node.hold();
+            wire.send(put("early", "x") + lock + get("/v1/watch?prefix=w&wait=60s"))
+                    .shutdownOutput();
+            await().during(Duration.ofMillis(500)).until(() -> server.node.writes() == 1);
+            server.node.release();
+            assertThat(wire.readResponse()).startsWith("HTTP/1.1 201 ");
+            // Only epoll reports the end of the input while a socket is not being read.
+            String locked = server.vertx.isNativeTransportEnabled() ? "both directions" : "fence";
+            assertThat(wire.readResponse()).contains(locked);
+            assertThat(wire.isClosedByServer()).isTrue();
+        }
+    }
+
+    @Test
     void backupIsCompleteForAClientThatClosesItsSendingSide() throws IOException {
         try (RawConnection wire = wire()) {
             wire.send(get("/v1/snapshot")).shutdownOutput();

@@ -56,7 +56,11 @@ final class ConnectionReserveTest {
     }
 
     private String ofJavaClient(String line, String... headers) {
-        return request(line, "Connection: keep-alive, balsa-java\r\n", clusterHeader, String.join("", headers));
+        return request(
+                line,
+                "Connection: keep-alive, balsa-java\r\nKeep-Alive: client=balsa-java\r\n",
+                clusterHeader,
+                String.join("", headers));
     }
 
     private String metrics() {
@@ -88,6 +92,7 @@ final class ConnectionReserveTest {
                     request(line),
                     request(line, clusterHeader), // As from Python, Node.js or nginx.
                     ofJavaClient(line).replace("keep-alive, ", ""), // As from HAProxy.
+                    ofJavaClient(line).replaceFirst("Keep-Alive: .*\r\n", ""), // nginx may pass Connection on.
                     ofJavaClient(line).replace(clusterHeader, ""))) { // A client's first request.
                 assertThat(connect().send(request).readResponse())
                         .as(request)

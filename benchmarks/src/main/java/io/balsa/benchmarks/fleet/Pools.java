@@ -44,7 +44,8 @@ final class Pools {
 
     /** Returns a request with the headers by which a full server recognizes the Java client, and sends it elsewhere. */
     String request(String line, String body, String... headers) {
-        return line + " HTTP/1.1\r\nhost: localhost\r\nconnection: keep-alive, balsa-java\r\nRaft-Forward: true\r\n"
+        return line
+                + " HTTP/1.1\r\nhost: localhost\r\nconnection: keep-alive, balsa-java\r\nKeep-Alive: client=balsa-java\r\nRaft-Forward: true\r\n"
                 + String.join("", headers)
                 + (cluster.isEmpty() ? "" : "Raft-Cluster: " + cluster + "\r\n")
                 + (security.token().isEmpty() ? "" : "Authorization: Bearer " + security.token() + "\r\n")

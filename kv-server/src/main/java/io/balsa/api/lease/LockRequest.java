@@ -53,6 +53,9 @@ final class LockRequest {
                 body, "a JSON object such as {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value");
         long ttlMillis = LeaseParameters.ttlMillis(members.requiredText("ttl"));
         ByteBuffer value = ByteBuffer.wrap(value(members.text("value"))).asReadOnlyBuffer();
+        if (exchange.mayBeDeserted()) { // The lock would be held for nobody until it expires.
+            throw new Refused(Problem.badRequest("a lock request must keep its connection open in both directions"));
+        }
         LockRequest request = new LockRequest(gateway, exchange, name);
         gateway.write(
                 new LeaseCommand.Acquire(name, ttlMillis, request.waitMillis, value),

@@ -690,6 +690,23 @@ final class EtcdServerTest {
     }
 
     @Test
+    void admittedConnectionsDoNotStopThePortFromAccepting() throws IOException {
+        List<Socket> sockets = new ArrayList<>();
+        try (EchoServer crowded = new EchoServer(vertx, directory, ClientLimits.DEFAULT, NEVER_MILLIS)) {
+            for (int open = 10; open <= 60; open += 10) {
+                while (sockets.size() < open) {
+                    sockets.add(socket(crowded.port));
+                }
+                eventually(() ->
+                        assertThat(crowded.metric("balsa_http_connections")).isEqualTo(sockets.size()));
+            }
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
     void aShutdownEndsStreamsAndCompletesOtherCalls() throws Exception {
         try (EchoServer stopping = new EchoServer(vertx, directory, ClientLimits.DEFAULT, NEVER_MILLIS);
                 EtcdClient other = EtcdClient.connect(stopping.port);

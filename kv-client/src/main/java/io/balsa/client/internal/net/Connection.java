@@ -141,8 +141,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 Unpooled.wrappedBuffer(bytes));
         from.headers().forEach(request.headers()::set);
         request.headers().set(HttpHeaderNames.HOST, hostHeader);
-        // Proxies change this header, so a full server can tell that this client would fail over to another one.
+        // Proxies change these hop-by-hop headers, so a full server can tell that this client would fail over to
+        // another one.
         request.headers().set(HttpHeaderNames.CONNECTION, "keep-alive, balsa-java");
+        request.headers().set("Keep-Alive", "client=balsa-java");
         String uuid = from.cluster() == null ? "" : from.cluster().uuid();
         if (!uuid.isEmpty()) {
             request.headers().set(ExpectedCluster.HEADER, uuid);
