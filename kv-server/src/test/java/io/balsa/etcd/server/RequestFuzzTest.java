@@ -100,7 +100,9 @@ final class RequestFuzzTest implements FuzzTest {
             }
         } catch (RpcException rejected) {
             assertThat(rejected.error().message()).hasSizeLessThan(500);
-            decoded.add(rejected.error());
+            // Protobuf words the reason differently for a message that is in several buffers.
+            decoded.add(rejected.error().code());
+            decoded.add(rejected.error().message().replaceFirst("(?s)(malformed request): .*", "$1"));
         }
         return decoded;
     }
