@@ -17,7 +17,6 @@ import io.balsa.client.Held;
 import io.balsa.client.Holder;
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
-import io.balsa.spring.internal.election.Candidate;
 import io.balsa.spring.internal.job.Jobs;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -141,7 +140,7 @@ class ElectionsIT {
     @Test
     void blockedLogDoesNotHideALoss() throws Exception {
         CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
-        Logger log = (Logger) LoggerFactory.getLogger(Candidate.class);
+        Logger log = (Logger) LoggerFactory.getLogger("io.balsa.spring.Candidate");
         AppenderBase<ILoggingEvent> blocked = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
@@ -170,7 +169,7 @@ class ElectionsIT {
     @Test
     void shutdownWaitsForTheLastLinesOfASlowLog() throws Exception {
         BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-        Logger log = (Logger) LoggerFactory.getLogger(Candidate.class);
+        Logger log = (Logger) LoggerFactory.getLogger("io.balsa.spring.Candidate");
         AppenderBase<ILoggingEvent> slow = new AppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
