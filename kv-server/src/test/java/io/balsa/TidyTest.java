@@ -33,6 +33,7 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Reads the sources and classes of Balsa itself: the arrows between the packages, what is banned where, and sizes. */
 @Tag("extended")
@@ -342,6 +343,15 @@ class TidyTest {
         assertThat(linesThatMatch(
                         banned, "raft", "kv", "node", "journal", "storage", "transport", "http", "metrics", "tls"))
                 .isEmpty();
+    }
+
+    /** Users filter logs by these names, so moving a class must not change them. */
+    @Test
+    void loggersAreNotNamedAfterClasses() {
+        noClasses()
+                .should()
+                .callMethod(LoggerFactory.class, "getLogger", Class.class)
+                .check(CLASSES);
     }
 
     @Test

@@ -8,7 +8,7 @@ public final class RefusalLog {
     /** The advice to log when a budget that is derived from the heap size is used up. */
     public static final String RAISE_HEAP = "raise BALSA_HEAP";
 
-    private final QuietLog log = new QuietLog(LoggerFactory.getLogger(RefusalLog.class));
+    private final QuietLog log = new QuietLog(LoggerFactory.getLogger("io.balsa.admission.RefusalLog"));
 
     /**
      * Logs one rejection.

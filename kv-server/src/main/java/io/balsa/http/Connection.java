@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * That saves the thread handoffs for requests and responses, but the connection then pauses while Raft flushes its log.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.http.Connection");
 
     /**
      * A connection can be moved to the event loop that runs Raft, which saves a thread handoff per request. A request

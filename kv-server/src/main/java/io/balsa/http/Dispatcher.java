@@ -42,7 +42,7 @@ final class Dispatcher {
      */
     private static final String JAVA_CLIENT = "keep-alive, balsa-java";
 
-    private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
+    private static final Logger log = LoggerFactory.getLogger("io.balsa.http.Dispatcher");
 
     final HttpServer server;
     final Vertx vertx;

@@ -40,7 +40,7 @@ public final class HttpServer {
     final ListeningSocket listening;
 
     /** A rate-limited log for errors that clients may repeat. */
-    final QuietLog log = new QuietLog(LoggerFactory.getLogger(HttpServer.class));
+    final QuietLog log = new QuietLog(LoggerFactory.getLogger("io.balsa.http.HttpServer"));
 
     private final Budgets budgets;
     private final Service service;

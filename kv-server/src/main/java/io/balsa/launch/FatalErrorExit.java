@@ -23,7 +23,7 @@ import org.slf4j.Marker;
  * embedded server does not use it. Thread-safe.
  */
 final class FatalErrorExit {
-    private static final Logger LOG = LoggerFactory.getLogger(FatalErrorExit.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.launch.FatalErrorExit");
     private static final int RESERVE_BYTES = 256 << 10;
     private static final int CAUSES_MAX = 8;
 

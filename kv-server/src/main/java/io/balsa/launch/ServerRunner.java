@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * {@link #start} and {@link #awaitEnd}; any thread may call the other methods.
  */
 public final class ServerRunner {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerRunner.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.launch.ServerRunner");
     static final int EXIT_OK = 0;
     static final int EXIT_COULD_NOT_START = 4;
     /** EX_SOFTWARE in sysexits.h: an internal software error. */

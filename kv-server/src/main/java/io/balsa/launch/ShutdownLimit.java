@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /** Ends the process if a graceful shutdown hangs. That is as safe as a crash, which loses no acknowledged write. */
 final class ShutdownLimit {
-    private static final Logger LOG = LoggerFactory.getLogger(ShutdownLimit.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.launch.ShutdownLimit");
 
     /** Exceeds the waits for a successor and for requests in flight. The chart's preStop hook relies on this limit. */
     private static final Duration LIMIT = Duration.ofSeconds(25);

@@ -17,7 +17,7 @@ final class ShutdownSignals {
         if (!hasTerminal()) {
             Signals.on(
                     "HUP",
-                    () -> LoggerFactory.getLogger(ShutdownSignals.class)
+                    () -> LoggerFactory.getLogger("io.balsa.launch.ShutdownSignals")
                             .info(
                                     "ignored SIGHUP: certificates reload automatically, and other settings need a restart"));
         }

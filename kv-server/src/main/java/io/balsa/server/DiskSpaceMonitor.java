@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * the cached result.
  */
 final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.server.DiskSpaceMonitor");
     private static final long CHECK_INTERVAL_MILLIS = 250;
     private static final long STOP_SECONDS_MAX = 5;
 

@@ -17,7 +17,7 @@ final class PlatformWarnings {
     static void log(ServerConfig config, Store.MapBytes maps) {
         String warning = Platform.CURRENT.productionWarning();
         if (warning != null && !HAS_WARNED.getAndSet(true)) {
-            LoggerFactory.getLogger(Platform.class).warn(warning);
+            LoggerFactory.getLogger("io.balsa.platform.Platform").warn(warning);
         }
         Store.MapBytes wanted = config.store().mapBytes();
         if (maps.log() < wanted.log() || maps.state() < wanted.state()) {

@@ -15,7 +15,7 @@ final class CertificateReloader {
     /** A warning is logged when a loaded certificate expires within this time. */
     static final Duration EXPIRY_WARNING = Duration.ofDays(7);
 
-    private static final Logger LOG = LoggerFactory.getLogger(CertificateReloader.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.tls.CertificateReloader");
 
     private final TlsConfig config;
     private volatile Contexts inUse;

@@ -33,7 +33,7 @@ public final class TlsPort implements AutoCloseable {
 
     private final TlsConfig config;
     private final CertificateReloader reloader;
-    private final QuietLog log = new QuietLog(LoggerFactory.getLogger(TlsPort.class));
+    private final QuietLog log = new QuietLog(LoggerFactory.getLogger("io.balsa.tls.TlsPort"));
     private final ScheduledThreadPoolExecutor threads;
     private final LongAdder encrypted = new LongAdder();
     private final LongAdder plain = new LongAdder();

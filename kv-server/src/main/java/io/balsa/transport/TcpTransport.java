@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
 public final class TcpTransport implements Transport {
     static final int CONNECT_TIMEOUT_MILLIS = 1000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.transport.TcpTransport");
 
     private final Vertx vertx;
     private final TransportConfig config;

@@ -59,7 +59,7 @@ final class DamagedStartTest {
     void diagnosisHasNoStackTrace() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(ServerRunner.class);
+        Logger logger = (Logger) LoggerFactory.getLogger("io.balsa.launch.ServerRunner");
         logger.addAppender(log);
         try {
             failToStart();

@@ -195,7 +195,7 @@ abstract class TransportFixture {
         addresses.put(N1, freeAddress());
         addresses.put(N2, freeAddress());
         logLines.start();
-        ((Logger) LoggerFactory.getLogger(TcpTransport.class)).addAppender(logLines);
+        ((Logger) LoggerFactory.getLogger("io.balsa.transport.TcpTransport")).addAppender(logLines);
         ((Logger) LoggerFactory.getLogger(TlsPort.class)).addAppender(logLines);
     }
 
@@ -205,7 +205,7 @@ abstract class TransportFixture {
             get(server.transport.close());
         }
         get(vertx.close());
-        ((Logger) LoggerFactory.getLogger(TcpTransport.class)).detachAppender(logLines);
+        ((Logger) LoggerFactory.getLogger("io.balsa.transport.TcpTransport")).detachAppender(logLines);
         ((Logger) LoggerFactory.getLogger(TlsPort.class)).detachAppender(logLines);
     }
 

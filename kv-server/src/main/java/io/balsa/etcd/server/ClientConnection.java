@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /** One client connection and its calls. Owned by its event loop. */
 final class ClientConnection {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.etcd.server.ClientConnection");
 
     /** Flushes are deferred until the event loop has run its pending tasks, or until there are this many. */
     private static final int FLUSHES_MAX = 1_024;

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * connection until its responses are sent and its request has ended. Owned by the connection's event loop.
  */
 final class ServerCall<Q extends Message, R extends Message> implements Call<R> {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerCall.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.etcd.server.ServerCall");
 
     /** etcd's request timeout with its default election timeout. */
     private static final long REQUEST_MILLIS_MAX = 7_000;

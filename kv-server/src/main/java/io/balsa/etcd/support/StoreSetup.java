@@ -17,7 +17,7 @@ public final class StoreSetup {
     /** The interval between calls of {@link #check}. */
     public static final long INTERVAL_MILLIS = 250;
 
-    private static final Logger LOG = LoggerFactory.getLogger(StoreSetup.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.etcd.support.StoreSetup");
     private static final long TIMEOUT_MILLIS = 5_000;
 
     private final Node node;

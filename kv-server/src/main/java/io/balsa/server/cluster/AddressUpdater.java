@@ -22,7 +22,7 @@ public final class AddressUpdater {
     /** The interval between calls of {@link #record}. */
     public static final int INTERVAL_MILLIS = 1_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(AddressUpdater.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.server.cluster.AddressUpdater");
     private static final int TIMEOUT_MILLIS = 5_000;
     private static final int RETRY_MILLIS = 10;
 

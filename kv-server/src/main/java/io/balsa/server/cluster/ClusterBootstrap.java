@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * server also prevents the bootstrap.
  */
 final class ClusterBootstrap {
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.server.cluster.ClusterBootstrap");
 
     private final NodeId self;
     private final String clusterId;

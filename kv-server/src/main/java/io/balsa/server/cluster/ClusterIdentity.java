@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tracks the UUID of this server's cluster, and decides which peers belong to that cluster (ADR 39). Thread-safe. */
 public final class ClusterIdentity {
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentity.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.server.cluster.ClusterIdentity");
     private static final int TIMEOUT_MILLIS = 5_000;
 
     private final DataDirectory directory;

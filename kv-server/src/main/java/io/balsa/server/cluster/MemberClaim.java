@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * it as a member with another data directory. No other server can be claimed. Thread-safe.
  */
 final class MemberClaim {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberClaim.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.server.cluster.MemberClaim");
 
     /** Rejected peers reconnect about once a second. After this long without an attempt, the claim has ended. */
     static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(10);

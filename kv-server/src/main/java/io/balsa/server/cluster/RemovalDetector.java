@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * as a member. Thread-safe.
  */
 final class RemovalDetector {
-    private static final Logger LOG = LoggerFactory.getLogger(RemovalDetector.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.server.cluster.RemovalDetector");
 
     private volatile @Nullable NodeId reportedBy;
     private volatile boolean warnedOfOwnLog;
