@@ -2,7 +2,6 @@ package io.balsa.launch;
 
 import static io.balsa.cli.support.OptionRange.within;
 
-import io.balsa.cli.settings.Settings;
 import io.balsa.cli.support.Arguments;
 import io.balsa.health.Location;
 import io.balsa.logging.Logging;
@@ -28,6 +27,9 @@ import picocli.CommandLine.Spec;
 
 /** The settings of a standalone or embedded server, as command-line options. */
 public final class ServerOptions {
+    /** The option that names the configuration file, which the command line reads. */
+    public static final String FILE_OPTION = "--config";
+
     @Spec
     @SuppressWarnings("NullAway.Init") // Set by picocli.
     private CommandSpec spec;
@@ -49,7 +51,7 @@ public final class ServerOptions {
     private Path dataDirectory = Path.of("");
 
     @Option(
-            names = Settings.FILE_OPTION,
+            names = FILE_OPTION,
             paramLabel = "FILE",
             description = {
                 "Configuration file with one setting per line, such as 'data-dir"

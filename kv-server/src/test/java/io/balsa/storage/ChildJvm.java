@@ -1,6 +1,5 @@
 package io.balsa.storage;
 
-import io.balsa.testkit.ServerJvm;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -30,7 +29,7 @@ public final class ChildJvm {
                 "-Xmx256m",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
-        command.addAll(ServerJvm.optionsWithTestClasses());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.add(main.getName());
         command.addAll(args);
         return new ProcessBuilder(command)

@@ -14,7 +14,7 @@ public final class ServerJvm {
     private ServerJvm() {}
 
     static List<String> command() {
-        return command(ClassArchive.options(classPath(false)));
+        return command(ClassArchive.options(classPath()));
     }
 
     /** @param options the JVM options, including the class path */
@@ -34,18 +34,9 @@ public final class ServerJvm {
         return command;
     }
 
-    /** Returns the JVM options for the class archive and the class path, for a main class among the tests. */
-    public static List<String> optionsWithTestClasses() {
-        List<String> options = new ArrayList<>(ClassArchive.options(classPath(false)));
-        // An archive stays valid if its class path, which is the last option, is extended at the end.
-        int last = options.size() - 1;
-        options.set(last, options.get(last) + File.pathSeparator + String.join(File.pathSeparator, classPath(true)));
-        return options;
-    }
-
-    private static List<String> classPath(boolean ofTests) {
+    private static List<String> classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .filter(element -> element.endsWith("test-classes") == ofTests)
+                .filter(element -> !element.endsWith("test-classes"))
                 .toList();
     }
 }

@@ -1,5 +1,7 @@
 package io.balsa.cli.settings;
 
+import static io.balsa.launch.ServerOptions.FILE_OPTION;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -18,8 +20,6 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Supplies the options that are missing on the command line from the environment or the configuration file. */
 public final class Settings implements IDefaultValueProvider {
-    public static final String FILE_OPTION = "--config";
-
     /** The environment variable that names the configuration file. */
     public static final String FILE_VARIABLE = "BALSA_CONFIG";
 
