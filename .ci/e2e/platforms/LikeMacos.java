@@ -16,7 +16,7 @@ public final class LikeMacos implements ClassFileTransformer {
 
     @Override
     public byte[] transform(ClassLoader loader, String name, Class<?> old, ProtectionDomain domain, byte[] bytes) {
-        return "org/junit/jupiter/api/condition/OS".equals(name) || "io/balsa/platform/Platform".equals(name)
+        return "org/junit/jupiter/api/condition/OS".equals(name) || "io/balsa/base/platform/Platform".equals(name)
                 ? new String(bytes, ISO_8859_1).replace("os.name", PROPERTY).getBytes(ISO_8859_1)
                 : null;
     }

@@ -64,7 +64,7 @@
 (def ^:private server-patches
   "Patches for the server bugs that are specific to this suite, by bug name."
   {"a server crashes once"
-   [["launch/ServerRunner.java"
+   [["server/ServerRunner.java"
      "return awaitEnd() == null"
      "if (config.dataDirectory().resolveSibling(\"crashed\").toFile().mkdir()) {
         Thread.sleep(10_000);
@@ -73,7 +73,7 @@
       return awaitEnd() == null"]]
 
    "a held lock is reported as not held"
-   [["api/lease/LockService.java" "Holder holder = ((QueryResult.Lock) result).holder();" "Holder holder = null;"]]
+   [["port/http/lock/LockService.java" "Holder holder = ((QueryResult.Lock) result).holder();" "Holder holder = null;"]]
 
    "a backup does not wait for a checkpoint"
    [["server/StoreBackups.java" "return store.requestCheckpoint();" "return Math.min(1, store.requestCheckpoint());"]]})

@@ -29,7 +29,7 @@ import org.objectweb.asm.Opcodes;
  * <p>Usage: {@code java -cp kv-server.jar PackServer.java kv-server.jar DIRECTORY}. The server's jar contains ASM.
  */
 public final class PackServer {
-    private static final String PROPERTIES = "io/balsa/launch/PrivateProperties";
+    private static final String PROPERTIES = "io/balsa/base/platform/PrivateProperties";
     /**
      * A class that also keeps its {@code .class} file, because JNR loads it with a URLClassLoader and warns if it
      * cannot.
@@ -80,7 +80,7 @@ public final class PackServer {
         Files.writeString(notice, Files.readString(notice).replaceAll(".*:logback-classic:.*\n", ""));
         Files.writeString(
                 directory.resolve("META-INF/services/org.slf4j.spi.SLF4JServiceProvider"),
-                "io.balsa.logging.SystemLogProvider\n");
+                "io.balsa.base.logging.SystemLogProvider\n");
     }
 
     private static void delete(Path directory) throws IOException {

@@ -73,20 +73,20 @@
   "The patch for a planted bug: a cancelled Lock or Campaign call deletes its key from the lock's queue, even if an earlier
   call created that key and still uses the key. The delete is conditional, and has no effect if a later call has rewritten
   the key."
-  [["etcd/lock/Candidacy.java" "if (entry.createdKey()) {" "if (true) {"]])
+  [["port/etcd/lock/Candidacy.java" "if (entry.createdKey()) {" "if (true) {"]])
 
 (def patches
   "The patches for the planted bugs in `controls`, by bug name."
   {"the etcd port serves a linearizable Range as a stale read"
-   [["etcd/kv/KvService.java"
+   [["port/etcd/kv/KvService.java"
      "request.getSerializable() ? Consistency.STALE : Consistency.LINEARIZABLE"
      "Consistency.STALE"]]
    "the etcd port releases a lock when a repeated call is abandoned" careless-cleanup
    "the etcd port deposes a leader when a repeated call is abandoned" careless-cleanup
    "the etcd port rejects renewals with an expired token"
-   [["etcd/support/Sessions.java" "acceptsExpired ? session.credential : null" "null"]]
+   [["port/etcd/support/Sessions.java" "acceptsExpired ? session.credential : null" "null"]]
    "the etcd port ends a watch that resumes without a leader"
-   [["etcd/support/EtcdNode.java"
+   [["port/etcd/support/EtcdNode.java"
      "call.after(RETRY_MILLIS, () -> awaitRevision(call, next))"
      "call.fail(Errors.NO_LEADER)"]
-    ["etcd/server/ResumableErrors.java" "overloaded || error.equals(Errors.NO_LEADER)" "overloaded"]]})
+    ["port/etcd/server/ResumableErrors.java" "overloaded || error.equals(Errors.NO_LEADER)" "overloaded"]]})

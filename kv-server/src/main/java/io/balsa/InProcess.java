@@ -1,8 +1,8 @@
 package io.balsa;
 
-import io.balsa.launch.ServerOptions;
-import io.balsa.launch.ServerRunner;
-import io.balsa.logging.LogQueue;
+import io.balsa.server.options.ServerOptions;
+import io.balsa.server.ServerRunner;
+import io.balsa.base.logging.LogQueue;
 import io.balsa.server.Host;
 import io.balsa.server.NativeHeap;
 import io.balsa.server.config.ServerConfig;

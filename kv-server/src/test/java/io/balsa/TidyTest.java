@@ -357,7 +357,7 @@ class TidyTest {
     @Test
     void onlyPlatformIdentifiesTheOperatingSystem() throws IOException {
         for (Path source : sources()) {
-            if (!source.endsWith("platform/Platform.java")) {
+            if (!source.endsWith("base/platform/Platform.java")) {
                 assertThat(Files.readString(source)).as("%s", source).doesNotContain("\"os.name\"", ".getOS()");
             }
         }

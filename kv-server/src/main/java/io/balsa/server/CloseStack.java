@@ -1,6 +1,6 @@
 package io.balsa.server;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
 import io.balsa.raft.NodeId;
 import java.util.ArrayDeque;

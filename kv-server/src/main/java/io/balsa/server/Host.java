@@ -1,8 +1,8 @@
 package io.balsa.server;
 
-import io.balsa.admission.ConnectionReserve;
-import io.balsa.health.ControlGroup;
-import io.balsa.health.OpenFileLimit;
+import io.balsa.port.admission.ConnectionReserve;
+import io.balsa.report.health.ControlGroup;
+import io.balsa.report.health.OpenFileLimit;
 import io.balsa.server.check.ConnectionCapacity;
 import io.balsa.server.config.ServerConfig;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.balsa.server;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.health.SpeedMeter;
-import io.balsa.journal.Election;
-import io.balsa.journal.ElectionJournal;
-import io.balsa.journal.ElectionSummary;
-import io.balsa.journal.PauseDetector;
-import io.balsa.journal.PauseHistory;
-import io.balsa.metrics.Metrics;
+import io.balsa.report.health.SpeedMeter;
+import io.balsa.report.elections.Election;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.elections.ElectionSummary;
+import io.balsa.report.elections.PauseDetector;
+import io.balsa.report.elections.PauseHistory;
+import io.balsa.report.metrics.Metrics;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.LmdbJournal;
 import io.balsa.storage.Store;

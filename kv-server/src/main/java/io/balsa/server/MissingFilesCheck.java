@@ -1,6 +1,6 @@
 package io.balsa.server;
 
-import io.balsa.logging.ServerLog;
+import io.balsa.base.logging.ServerLog;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.OpenFile;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.balsa.server;
 
-import io.balsa.logging.ServerLog;
-import io.balsa.platform.Platform;
+import io.balsa.base.logging.ServerLog;
+import io.balsa.base.platform.Platform;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.Store;
 import java.util.concurrent.atomic.AtomicBoolean;

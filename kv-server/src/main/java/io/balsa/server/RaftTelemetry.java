@@ -1,9 +1,9 @@
 package io.balsa.server;
 
-import io.balsa.health.SpeedMeter;
-import io.balsa.journal.ElectionJournal;
-import io.balsa.journal.PauseHistory;
-import io.balsa.metrics.Metrics;
+import io.balsa.report.health.SpeedMeter;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.elections.PauseHistory;
+import io.balsa.report.metrics.Metrics;
 import io.balsa.node.Consistency;
 import io.balsa.node.Observer;
 import io.balsa.node.Refusal;

@@ -1,6 +1,6 @@
 package io.balsa.server;
 
-import io.balsa.metrics.Metrics;
+import io.balsa.report.metrics.Metrics;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;

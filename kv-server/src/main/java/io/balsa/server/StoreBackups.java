@@ -1,6 +1,6 @@
 package io.balsa.server;
 
-import io.balsa.backup.Backups;
+import io.balsa.storage.backup.Backups;
 import io.balsa.storage.Store;
 import io.balsa.storage.state.LmdbSnapshots;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.balsa.server;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.metrics.Metrics;
+import io.balsa.report.metrics.Metrics;
 import io.balsa.node.StorageException;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Scrub;

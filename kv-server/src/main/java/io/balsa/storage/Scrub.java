@@ -1,6 +1,6 @@
 package io.balsa.storage;
 
-import io.balsa.journal.ElectionCodec;
+import io.balsa.report.elections.ElectionCodec;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;

@@ -1,6 +1,6 @@
 package io.balsa.tls;
 
-import io.balsa.logging.QuietLog;
+import io.balsa.base.logging.QuietLog;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.advice.Operator.PrintedCommand;
 import io.balsa.advice.Operator.ReportedFinding;
-import io.balsa.health.Finding;
+import io.balsa.report.health.Finding;
 import io.balsa.process.Ports;
 import io.balsa.process.SlowDisk;
 import io.balsa.testkit.KvHttp;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
-import io.balsa.health.Finding;
-import io.balsa.json.JsonObject;
-import io.balsa.launch.DoctorCommand;
-import io.balsa.launch.RecoverCommand;
-import io.balsa.launch.RestoreCommand;
-import io.balsa.launch.ShrinkCommand;
+import io.balsa.report.health.Finding;
+import io.balsa.base.json.JsonObject;
+import io.balsa.cli.launch.DoctorCommand;
+import io.balsa.cli.launch.RecoverCommand;
+import io.balsa.cli.launch.RestoreCommand;
+import io.balsa.cli.launch.ShrinkCommand;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -45,7 +45,7 @@ final class AccessBugs {
                                 "a grant reaches beyond its prefix",
                                 "73",
                                 MODEL,
-                                "api.auth.AccessContractTest.rangeExceedingTheGrantedPrefixIsDeniedEntirely")
+                                "port.http.auth.AccessContractTest.rangeExceedingTheGrantedPrefixIsDeniedEntirely")
                         .by("kv/KeyRange.java", "Arrays.compareUnsigned(other.end, end) <= 0", "other.end.length > 0"),
                 tested(
                                 "any user can revoke a lease by its ID",
@@ -67,7 +67,7 @@ final class AccessBugs {
                 tested(
                                 "a watch continues after its permission is revoked",
                                 "74",
-                                "api.auth.AccessContractTest.watchClosesWhenItsPermissionIsRevoked")
-                        .by("watch/WatchLoop.java", "closeIfDenied(watch, access);\n", "access.isAuthEnabled();\n"));
+                                "port.http.auth.AccessContractTest.watchClosesWhenItsPermissionIsRevoked")
+                        .by("port/watch/WatchLoop.java", "closeIfDenied(watch, access);\n", "access.isAuthEnabled();\n"));
     }
 }

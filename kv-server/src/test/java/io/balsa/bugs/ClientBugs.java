@@ -94,11 +94,11 @@ final class ClientBugs {
                                 COMMAND_TEST + "waitingCommandLeavesTheLockQueueOnSigterm")
                         .by(
                                 new Bug.Patch(
-                                        "cli/lease/LockedCommand.java",
+                                        "cli/lock/LockedCommand.java",
                                         "private List<String> command",
                                         "List<String> command"),
                                 new Bug.Patch(
-                                        "cli/lease/LockCommand.java",
+                                        "cli/lock/LockCommand.java",
                                         "        } catch (CancellationException signalled) {\n",
                                         """
                                         } catch (CancellationException signalled) {
@@ -110,7 +110,7 @@ final class ClientBugs {
                                 "the lock command exits with 0 after losing the lock",
                                 "69",
                                 COMMAND_TEST + "commandThatIgnoresSigtermIsKilledWhenTheLockIsLost")
-                        .by("cli/lease/LockCommand.java", "orElse(ExitCodes.LOST)", "orElse(ExitCodes.OK)"),
+                        .by("cli/lock/LockCommand.java", "orElse(ExitCodes.LOST)", "orElse(ExitCodes.OK)"),
                 tested(
                                 "lease keepalive exits with 0 after losing the lease",
                                 "69",

@@ -9,7 +9,7 @@ import java.util.List;
 /** Planted bugs in mutual exclusion, fencing and lock queues. */
 final class LockBugs {
     private static final String MACHINE = "kv/machine/KvStateMachine.java";
-    private static final String CONTRACT = "api.lease.LockContractTest.";
+    private static final String CONTRACT = "port.http.lock.LockContractTest.";
 
     private LockBugs() {}
 

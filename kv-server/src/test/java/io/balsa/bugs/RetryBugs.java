@@ -16,7 +16,7 @@ final class RetryBugs {
                 tested(
                                 "fence_lost is not a stored result",
                                 "17",
-                                "api.support.StoredResultsTest.rejectionAfterALostResponseIsDefiniteExactlyIfItIsStored")
+                                "port.http.support.StoredResultsTest.rejectionAfterALostResponseIsDefiniteExactlyIfItIsStored")
                         .by(FATE, "\"fence_lost\", ", ""),
                 tested(
                                 "a late lookup causes a second connection",

@@ -57,7 +57,7 @@ final class SessionBugs {
                 tested(
                                 "a full store rejects the retry of a write ID",
                                 CATEGORY,
-                                "api.keys.WriteIdContractTest.fullStoreServesRetriesAndDeletes")
+                                "port.http.keys.WriteIdContractTest.fullStoreServesRetriesAndDeletes")
                         .by("node/SpaceGuard.java", "!CommandCodec.hasWriteId(request.command())", "true"),
                 tested(
                                 "the client trusts a proxy's last delivery",

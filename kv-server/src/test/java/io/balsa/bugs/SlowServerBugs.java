@@ -11,8 +11,8 @@ final class SlowServerBugs {
             "node.loop.BlockedLoopTest.eachResponseLeavesTheEventLoopBeforeTheNextFlushBegins";
     private static final String STALL_TEST =
             "node.loop.BlockedLoopTest.stalledLeaderStopsClaimingToLeadAndEndsEachRequestWithItsTrueOutcome";
-    private static final String POLICY = "handover/HandoverPolicy.java";
-    private static final String POLICY_TEST = "handover.HandoverPolicyTest.";
+    private static final String POLICY = "server/handover/HandoverPolicy.java";
+    private static final String POLICY_TEST = "server.handover.HandoverPolicyTest.";
 
     private SlowServerBugs() {}
 

@@ -10,13 +10,13 @@ import java.util.List;
 /** Planted bugs in log compaction and snapshots. */
 final class SnapshotBugs {
     private static final Patch NO_CHECKSUM = new Patch(
-            "snapshot/SnapshotDecoder.java",
+            "storage/snapshot/SnapshotDecoder.java",
             "if (checksum != SnapshotEncoder.checksum(previousChecksum, data.duplicate())) {",
             "if (false) {");
     private static final Patch NO_OFFSET_CHECK = new Patch(
-            "snapshot/SnapshotDecoder.java", "if (chunk.getLong() != offset) {", "if (chunk.getLong() < 0) {");
+            "storage/snapshot/SnapshotDecoder.java", "if (chunk.getLong() != offset) {", "if (chunk.getLong() < 0) {");
     private static final Patch NO_COUNT_CHECK =
-            new Patch("snapshot/SnapshotDecoder.java", "if (declared != records) {", "if (declared < 0) {");
+            new Patch("storage/snapshot/SnapshotDecoder.java", "if (declared != records) {", "if (declared < 0) {");
 
     private SnapshotBugs() {}
 

@@ -8,11 +8,11 @@ import java.util.List;
 
 /** Planted bugs that make a watch miss events or report false progress. */
 final class WatchBugs {
-    private static final String LOOP = "watch/WatchLoop.java";
-    private static final String WATCH = "watch/Watch.java";
-    private static final String LISTINGS = "watch/InitialListings.java";
-    private static final String NOTIFIER = "watch/ProgressNotifier.java";
-    private static final String REPLAY = "watch.HistoryReplayTest.";
+    private static final String LOOP = "port/watch/WatchLoop.java";
+    private static final String WATCH = "port/watch/Watch.java";
+    private static final String LISTINGS = "port/watch/InitialListings.java";
+    private static final String NOTIFIER = "port/watch/ProgressNotifier.java";
+    private static final String REPLAY = "port.watch.HistoryReplayTest.";
     private static final String WATCHES_FOLLOW_THE_LOG = "WatchesFollowTheLog";
 
     private WatchBugs() {}
@@ -52,7 +52,7 @@ final class WatchBugs {
                 tested(
                                 "a watch reports that it is synchronized too early",
                                 "53",
-                                "watch.WatchLoopTest.randomWatchesDeliverExactlyTheLoggedChanges")
+                                "port.watch.WatchLoopTest.randomWatchesDeliverExactlyTheLoggedChanges")
                         .by(LISTINGS, "watch.consistentFrom = page.revision();", "watch.consistentFrom = 0;"),
                 simulated("a watch can resume in the middle of a revision", "54", WATCHES_FOLLOW_THE_LOG)
                         .by(WATCH, "before.revision() == next.revision()", "false"),
@@ -67,10 +67,10 @@ final class WatchBugs {
                                 "a replay from history continues after its permission is revoked",
                                 "74",
                                 REPLAY + "watchReplayingMvccHistoryIsDeniedWhenItLosesPermission")
-                        .by("watch/HistoryReplays.java", " && allowed.test(watch)", ""),
+                        .by("port/watch/HistoryReplays.java", " && allowed.test(watch)", ""),
                 simulated("a change to another prefix ends a long poll", "56", WATCHES_FOLLOW_THE_LOG)
                         .by(
-                                "watch/Selection.java",
+                                "port/watch/Selection.java",
                                 "&& Arrays.equals(source, from, from + bytes.length, bytes, 0, bytes.length)",
                                 ""),
                 simulated("a watch is not notified that its server has no leader", "55", "LeaderLossIsReported")

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
-import io.balsa.launch.RecoverCommand;
+import io.balsa.cli.launch.RecoverCommand;
 import io.balsa.node.StorageException;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;

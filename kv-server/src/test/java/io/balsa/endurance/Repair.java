@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
-import io.balsa.json.JsonObject;
-import io.balsa.launch.DoctorCommand;
-import io.balsa.launch.ShrinkCommand;
+import io.balsa.base.json.JsonObject;
+import io.balsa.cli.launch.DoctorCommand;
+import io.balsa.cli.launch.ShrinkCommand;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.ServerProcess;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
-import io.balsa.launch.RecoverCommand;
-import io.balsa.launch.RestoreCommand;
+import io.balsa.cli.launch.RecoverCommand;
+import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.compatibility.Directories;
 import io.balsa.testkit.compatibility.Exchange;

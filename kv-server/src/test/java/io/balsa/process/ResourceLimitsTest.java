@@ -3,7 +3,7 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.api.RawConnection;
+import io.balsa.port.http.RawConnection;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

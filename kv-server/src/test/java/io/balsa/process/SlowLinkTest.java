@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.BalsaClient;
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonObject;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.io.InputStream;

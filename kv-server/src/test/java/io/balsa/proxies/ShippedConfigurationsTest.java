@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import io.balsa.api.RawConnection;
+import io.balsa.port.http.RawConnection;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Held;
 import io.balsa.proxies.ProxyProcess.Setup;

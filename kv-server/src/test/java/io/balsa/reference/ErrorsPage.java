@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import io.balsa.http.Problem;
+import io.balsa.port.http.server.Problem;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Field;

@@ -2,11 +2,11 @@ package io.balsa.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.health.Location;
-import io.balsa.health.Vitals;
-import io.balsa.metrics.Metrics;
-import io.balsa.metrics.StoreSizes;
-import io.balsa.metrics.TransportTotals;
+import io.balsa.report.health.Location;
+import io.balsa.report.health.Vitals;
+import io.balsa.report.metrics.Metrics;
+import io.balsa.report.metrics.StoreSizes;
+import io.balsa.report.metrics.TransportTotals;
 import io.balsa.node.DiskUsage;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.Membership;

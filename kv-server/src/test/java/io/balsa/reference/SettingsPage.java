@@ -1,5 +1,6 @@
 package io.balsa.reference;
 
+import io.balsa.server.options.ServerOptions;
 import io.balsa.Main;
 import io.balsa.cli.settings.Settings;
 import java.util.Comparator;
@@ -43,7 +44,7 @@ final class SettingsPage {
 
     private static String row(OptionSpec option) {
         String[] help = Markdown.text(Markdown.helpLines(option.description())).split(" Default: ", 2);
-        boolean isFile = option.longestName().equals(Settings.FILE_OPTION);
+        boolean isFile = option.longestName().equals(ServerOptions.FILE_OPTION);
         String key = Settings.name(option);
         return Markdown.row(
                 CommandsPage.syntax(option),

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.cli.Balsa;
-import io.balsa.launch.DoctorCommand;
+import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.process.Ports;
 import io.balsa.testkit.LocalNode;
 import io.balsa.tls.TestAuthority;

@@ -9,7 +9,7 @@ import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.testkit.LocalNode;
-import io.balsa.transport.InvalidPeerTraffic;
+import io.balsa.peer.transport.InvalidPeerTraffic;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

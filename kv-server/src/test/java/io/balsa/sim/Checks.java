@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import io.balsa.journal.Election;
+import io.balsa.report.elections.Election;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;

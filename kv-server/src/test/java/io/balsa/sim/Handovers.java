@@ -2,9 +2,9 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.require;
 
-import io.balsa.handover.HandoverPolicy;
-import io.balsa.health.Speed;
-import io.balsa.journal.Handover;
+import io.balsa.server.handover.HandoverPolicy;
+import io.balsa.report.health.Speed;
+import io.balsa.report.elections.Handover;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.Precondition;

@@ -3,7 +3,7 @@ package io.balsa.sim;
 import static io.balsa.raft.RaftInternals.entryAt;
 import static io.balsa.sim.SimulationFailure.require;
 
-import io.balsa.journal.Election;
+import io.balsa.report.elections.Election;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;

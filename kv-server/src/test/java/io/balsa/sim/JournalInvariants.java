@@ -2,8 +2,8 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.require;
 
-import io.balsa.journal.Election;
-import io.balsa.journal.ElectionJournal;
+import io.balsa.report.elections.Election;
+import io.balsa.report.elections.ElectionJournal;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;

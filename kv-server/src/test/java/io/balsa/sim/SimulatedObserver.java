@@ -1,6 +1,6 @@
 package io.balsa.sim;
 
-import io.balsa.journal.ElectionJournal;
+import io.balsa.report.elections.ElectionJournal;
 import io.balsa.node.Observer;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.Transition;

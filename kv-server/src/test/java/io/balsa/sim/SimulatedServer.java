@@ -1,9 +1,9 @@
 package io.balsa.sim;
 
-import io.balsa.health.SpeedMeter;
-import io.balsa.journal.Election;
-import io.balsa.journal.ElectionJournal;
-import io.balsa.journal.PauseHistory;
+import io.balsa.report.health.SpeedMeter;
+import io.balsa.report.elections.Election;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.elections.PauseHistory;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.machine.Reference;

@@ -2,10 +2,10 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.require;
 
-import io.balsa.watch.CheckedWatcher;
-import io.balsa.watch.Selection;
-import io.balsa.watch.Watch;
-import io.balsa.watch.WatchLoop;
+import io.balsa.port.watch.CheckedWatcher;
+import io.balsa.port.watch.Selection;
+import io.balsa.port.watch.Watch;
+import io.balsa.port.watch.WatchLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -2,8 +2,8 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.journal.Election;
-import io.balsa.journal.ElectionJournal;
+import io.balsa.report.elections.Election;
+import io.balsa.report.elections.ElectionJournal;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
 import io.balsa.storage.datadir.DataDirectory;

@@ -1,6 +1,6 @@
 package io.balsa.testkit;
 
-import io.balsa.platform.Platform;
+import io.balsa.base.platform.Platform;
 import java.io.IOException;
 
 /** Ends child processes even if this JVM is killed, as by Surefire's timeout, and so skips its shutdown hooks. */

@@ -2,7 +2,7 @@ package io.balsa.benchmarks.jmh;
 
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseEnd;
-import io.balsa.lockhistory.LockHistory;
+import io.balsa.report.locks.LockHistory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;

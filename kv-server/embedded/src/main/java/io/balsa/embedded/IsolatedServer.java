@@ -50,7 +50,7 @@ final class IsolatedServer {
     static void limitLog(System.Logger.Level level) {
         try {
             ServerLoader.get()
-                    .loadClass("io.balsa.logging.SystemLogProvider")
+                    .loadClass("io.balsa.base.logging.SystemLogProvider")
                     .getMethod("limit", System.Logger.Level.class)
                     .invoke(null, level);
         } catch (IOException | ReflectiveOperationException failed) {

@@ -1,7 +1,7 @@
 package io.balsa.cli.admin;
 
-import io.balsa.backup.BackupHead;
-import io.balsa.backup.BackupReader;
+import io.balsa.storage.backup.BackupHead;
+import io.balsa.storage.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ElectionInfo;
 import io.balsa.client.Elections;
 import io.balsa.client.NotAppliedException;
-import io.balsa.logging.ShellWords;
+import io.balsa.base.logging.ShellWords;
 import java.io.IOException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.client.ClusterStatus;
-import io.balsa.health.ClusterHealth;
+import io.balsa.report.health.ClusterHealth;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

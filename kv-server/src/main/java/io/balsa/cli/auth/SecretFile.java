@@ -1,7 +1,7 @@
 package io.balsa.cli.auth;
 
-import io.balsa.cli.support.Arguments;
-import io.balsa.platform.FileModes;
+import io.balsa.base.arguments.Arguments;
+import io.balsa.base.platform.FileModes;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

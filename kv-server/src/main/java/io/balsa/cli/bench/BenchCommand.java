@@ -6,7 +6,7 @@ import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
-import io.balsa.cli.support.OptionRange;
+import io.balsa.base.arguments.OptionRange;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ClusterStatus;

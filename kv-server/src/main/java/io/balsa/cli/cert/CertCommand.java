@@ -1,7 +1,7 @@
 package io.balsa.cli.cert;
 
-import io.balsa.cli.support.Arguments;
-import io.balsa.cli.support.OptionRange;
+import io.balsa.base.arguments.Arguments;
+import io.balsa.base.arguments.OptionRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

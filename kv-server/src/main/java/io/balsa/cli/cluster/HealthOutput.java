@@ -1,8 +1,8 @@
 package io.balsa.cli.cluster;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.balsa.health.ClusterHealth;
-import io.balsa.health.Finding;
+import io.balsa.report.health.ClusterHealth;
+import io.balsa.report.health.Finding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.cli.cluster;
 
 import io.balsa.cli.cluster.Survey.Server;
-import io.balsa.health.Finding;
-import io.balsa.health.HealthCheck;
+import io.balsa.report.health.Finding;
+import io.balsa.report.health.HealthCheck;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

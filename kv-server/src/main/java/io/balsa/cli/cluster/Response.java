@@ -1,6 +1,6 @@
 package io.balsa.cli.cluster;
 
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonObject;
 
 /**
  * The result of one request to one server. Times are in milliseconds since the epoch.

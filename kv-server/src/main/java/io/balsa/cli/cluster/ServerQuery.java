@@ -7,7 +7,7 @@ import io.balsa.client.internal.net.HttpTransport.Reply;
 import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Problem;
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;

@@ -1,6 +1,6 @@
 package io.balsa.cli.doctor;
 
-import io.balsa.platform.FileModes;
+import io.balsa.base.platform.FileModes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

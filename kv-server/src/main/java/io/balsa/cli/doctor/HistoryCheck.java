@@ -1,6 +1,6 @@
 package io.balsa.cli.doctor;
 
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonObject;
 import java.time.Duration;
 
 /** Warns if the size limit keeps the history of revisions too short to be useful. */

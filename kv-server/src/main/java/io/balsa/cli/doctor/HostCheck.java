@@ -1,8 +1,8 @@
 package io.balsa.cli.doctor;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.balsa.health.ControlGroup;
-import io.balsa.health.OpenFileLimit;
+import io.balsa.report.health.ControlGroup;
+import io.balsa.report.health.OpenFileLimit;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Locale;

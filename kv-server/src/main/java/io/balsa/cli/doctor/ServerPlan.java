@@ -1,6 +1,6 @@
 package io.balsa.cli.doctor;
 
-import io.balsa.health.Finding;
+import io.balsa.report.health.Finding;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.balsa.cli.doctor;
 
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonObject;
 
 /** Reports a server whose files are worth shrinking. */
 final class ShrinkCheck {

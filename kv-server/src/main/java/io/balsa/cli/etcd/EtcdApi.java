@@ -1,7 +1,7 @@
 package io.balsa.cli.etcd;
 
-import io.balsa.json.JsonLine;
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonLine;
+import io.balsa.base.json.JsonObject;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

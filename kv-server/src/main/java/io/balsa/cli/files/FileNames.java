@@ -2,8 +2,8 @@ package io.balsa.cli.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.cli.support.Arguments;
-import io.balsa.platform.Platform;
+import io.balsa.base.arguments.Arguments;
+import io.balsa.base.platform.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

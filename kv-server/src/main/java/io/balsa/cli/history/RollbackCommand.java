@@ -1,6 +1,6 @@
 package io.balsa.cli.history;
 
-import io.balsa.api.keys.KeyService;
+import io.balsa.port.http.keys.KeyService;
 import io.balsa.cli.plan.Difference;
 import io.balsa.cli.plan.DifferencePrinter;
 import io.balsa.cli.plan.Differences;

@@ -1,6 +1,6 @@
 package io.balsa.cli.keys;
 
-import io.balsa.cli.support.Arguments;
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.StandardStreams;
 import java.io.IOException;
 import java.io.InputStream;

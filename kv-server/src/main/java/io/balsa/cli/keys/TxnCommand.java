@@ -11,7 +11,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Key;
 import io.balsa.client.internal.JsonTxn;
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonObject;
 import io.balsa.kv.TxnOperation;
 import java.io.IOException;
 import java.util.List;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.balsa.client.internal.support.TextFile;
-import io.balsa.json.InvalidJsonException;
-import io.balsa.json.txn.TxnParser;
+import io.balsa.base.json.InvalidJsonException;
+import io.balsa.port.http.txn.TxnParser;
 import io.balsa.kv.Command;
 import java.io.IOException;
 

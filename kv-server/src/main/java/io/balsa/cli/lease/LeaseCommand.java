@@ -213,12 +213,12 @@ public final class LeaseCommand {
         return HexFormat.of().toHexDigits(id);
     }
 
-    static String seconds(Duration time) {
+    public static String seconds(Duration time) {
         return (time.toMillis() + 999) / 1_000 + "s";
     }
 
     /** Formats a remaining time. It is capped, because the servers' lease clock advances in steps and can exceed the TTL. */
-    static String remaining(Duration remaining, Duration ttl) {
+    public static String remaining(Duration remaining, Duration ttl) {
         return seconds(remaining.compareTo(ttl) > 0 ? ttl : remaining);
     }
 }

@@ -1,4 +1,4 @@
-/** The commands {@code lease}, {@code lock} and {@code elect}. */
+/** The command {@code lease}. */
 @NullMarked
 package io.balsa.cli.lease;
 

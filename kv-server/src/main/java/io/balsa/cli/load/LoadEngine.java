@@ -1,6 +1,6 @@
 package io.balsa.cli.load;
 
-import io.balsa.platform.Daemons;
+import io.balsa.base.platform.Daemons;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,7 +1,7 @@
 package io.balsa.cli.plan;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.balsa.json.JsonLine;
+import io.balsa.base.json.JsonLine;
 import java.io.IOException;
 
 /**

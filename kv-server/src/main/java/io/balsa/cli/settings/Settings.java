@@ -1,6 +1,6 @@
 package io.balsa.cli.settings;
 
-import static io.balsa.launch.ServerOptions.FILE_OPTION;
+import static io.balsa.server.options.ServerOptions.FILE_OPTION;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.balsa.cli.supervisor;
 
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaClient;
-import io.balsa.logging.LogQueue;
+import io.balsa.base.logging.LogQueue;
 import java.io.PrintWriter;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;

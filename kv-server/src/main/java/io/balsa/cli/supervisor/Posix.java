@@ -2,7 +2,7 @@ package io.balsa.cli.supervisor;
 
 import static jnr.constants.platform.Signal.SIGKILL;
 
-import io.balsa.platform.Platform;
+import io.balsa.base.platform.Platform;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.file.Files;

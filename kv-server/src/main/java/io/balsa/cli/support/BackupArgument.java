@@ -1,6 +1,8 @@
 package io.balsa.cli.support;
 
-import io.balsa.backup.BackupReader;
+import io.balsa.base.arguments.Arguments;
+
+import io.balsa.storage.backup.BackupReader;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.balsa.cli.support;
 
-import io.balsa.json.JsonLine;
+import io.balsa.base.json.JsonLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Objects;

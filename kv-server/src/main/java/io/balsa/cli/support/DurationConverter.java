@@ -1,6 +1,6 @@
 package io.balsa.cli.support;
 
-import io.balsa.text.Durations;
+import io.balsa.base.text.Durations;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -1,8 +1,8 @@
 package io.balsa.cli.support;
 
-import io.balsa.platform.AtomicFile;
-import io.balsa.text.FileTarget;
-import io.balsa.text.FileTarget.Kind;
+import io.balsa.base.platform.AtomicFile;
+import io.balsa.base.text.FileTarget;
+import io.balsa.base.text.FileTarget.Kind;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

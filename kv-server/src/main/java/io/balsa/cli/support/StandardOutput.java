@@ -1,6 +1,6 @@
 package io.balsa.cli.support;
 
-import io.balsa.platform.Pipes;
+import io.balsa.base.platform.Pipes;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.balsa.cli.transfer;
 
-import io.balsa.backup.BackupReader;
+import io.balsa.storage.backup.BackupReader;
 import io.balsa.cli.plan.Values;
 import io.balsa.kv.Key;
 import io.balsa.kv.machine.StateRecords;

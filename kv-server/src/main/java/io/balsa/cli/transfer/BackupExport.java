@@ -1,7 +1,7 @@
 package io.balsa.cli.transfer;
 
-import io.balsa.backup.BackupReader;
-import io.balsa.cli.support.Arguments;
+import io.balsa.storage.backup.BackupReader;
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.Progress;
 import io.balsa.cli.support.StandardStreams;

@@ -2,7 +2,7 @@ package io.balsa.cli.transfer;
 
 import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.etcd.Gateway;
-import io.balsa.cli.support.Arguments;
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.client.internal.support.TextFile;

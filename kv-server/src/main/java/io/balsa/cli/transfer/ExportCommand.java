@@ -1,6 +1,6 @@
 package io.balsa.cli.transfer;
 
-import io.balsa.cli.support.Arguments;
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;

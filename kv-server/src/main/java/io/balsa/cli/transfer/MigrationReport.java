@@ -7,7 +7,7 @@ import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Progress;
 import io.balsa.cli.support.Table;
 import io.balsa.client.Key;
-import io.balsa.json.JsonLine;
+import io.balsa.base.json.JsonLine;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;

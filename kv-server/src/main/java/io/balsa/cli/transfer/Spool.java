@@ -1,6 +1,6 @@
 package io.balsa.cli.transfer;
 
-import io.balsa.cli.support.Arguments;
+import io.balsa.base.arguments.Arguments;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;

@@ -1,8 +1,8 @@
 package io.balsa.server.auth;
 
-import io.balsa.admission.auth.Tokens;
+import io.balsa.port.admission.auth.Tokens;
 import io.balsa.kv.Credential;
-import io.balsa.platform.AtomicFile;
+import io.balsa.base.platform.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

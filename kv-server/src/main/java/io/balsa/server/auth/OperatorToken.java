@@ -1,9 +1,9 @@
 package io.balsa.server.auth;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.admission.auth.Tokens;
-import io.balsa.audit.AuditEntry;
+import io.balsa.port.admission.auth.Tokens;
+import io.balsa.report.audit.AuditEntry;
 import io.balsa.client.internal.support.TextFile;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;

@@ -1,7 +1,7 @@
 package io.balsa.server.auth;
 
-import io.balsa.admission.auth.Tokens;
-import io.balsa.audit.AuditEntry;
+import io.balsa.port.admission.auth.Tokens;
+import io.balsa.report.audit.AuditEntry;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;

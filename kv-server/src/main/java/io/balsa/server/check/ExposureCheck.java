@@ -1,9 +1,9 @@
 package io.balsa.server.check;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.admission.ProtectedMode;
-import io.balsa.admission.ProtectedMode.Clients;
+import io.balsa.port.admission.ProtectedMode;
+import io.balsa.port.admission.ProtectedMode.Clients;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.tls.TlsConfig;

@@ -1,6 +1,6 @@
 package io.balsa.server.check;
 
-import io.balsa.logging.ShellWords;
+import io.balsa.base.logging.ShellWords;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.tls.TlsConfig;
 import java.io.IOException;

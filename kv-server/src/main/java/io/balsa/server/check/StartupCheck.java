@@ -1,8 +1,8 @@
 package io.balsa.server.check;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.logging.ShellWords;
+import io.balsa.base.logging.ShellWords;
 import io.balsa.node.StorageException;
 import io.balsa.node.loop.Compaction;
 import io.balsa.server.auth.OperatorToken;

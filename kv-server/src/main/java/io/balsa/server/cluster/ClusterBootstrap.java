@@ -3,7 +3,7 @@ package io.balsa.server.cluster;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
-import io.balsa.transport.PeerInfo;
+import io.balsa.peer.transport.PeerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

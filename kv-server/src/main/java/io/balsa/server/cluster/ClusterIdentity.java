@@ -7,7 +7,7 @@ import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.MembershipChange;
 import io.balsa.storage.datadir.DataDirectory;
-import io.balsa.transport.PeerInfo;
+import io.balsa.peer.transport.PeerInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.function.Supplier;

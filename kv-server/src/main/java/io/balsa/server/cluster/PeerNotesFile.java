@@ -1,8 +1,8 @@
 package io.balsa.server.cluster;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.platform.AtomicFile;
+import io.balsa.base.platform.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

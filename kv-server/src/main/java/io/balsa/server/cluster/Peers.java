@@ -1,9 +1,9 @@
 package io.balsa.server.cluster;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
 import io.balsa.kv.CommandVersions;
-import io.balsa.metrics.TransportTotals;
+import io.balsa.report.metrics.TransportTotals;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.SpaceStatus;
@@ -17,11 +17,11 @@ import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.Store;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.tls.TlsPort;
-import io.balsa.transport.LocalServer;
-import io.balsa.transport.PeerInfo;
-import io.balsa.transport.TcpTransport;
-import io.balsa.transport.TransportConfig;
-import io.balsa.transport.TransportStats;
+import io.balsa.peer.transport.LocalServer;
+import io.balsa.peer.transport.PeerInfo;
+import io.balsa.peer.transport.TcpTransport;
+import io.balsa.peer.transport.TransportConfig;
+import io.balsa.peer.transport.TransportStats;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.HostAndPort;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.balsa.server.cluster;
 
-import io.balsa.forward.ForwardingNode;
+import io.balsa.peer.forward.ForwardingNode;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;

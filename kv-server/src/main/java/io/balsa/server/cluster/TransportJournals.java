@@ -1,12 +1,12 @@
 package io.balsa.server.cluster;
 
-import io.balsa.api.cluster.ElectionJournals;
-import io.balsa.journal.Election;
-import io.balsa.journal.ElectionCodec;
-import io.balsa.journal.ElectionJournal;
-import io.balsa.journal.JournalQuery;
+import io.balsa.port.http.cluster.ElectionJournals;
+import io.balsa.report.elections.Election;
+import io.balsa.report.elections.ElectionCodec;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.elections.JournalQuery;
 import io.balsa.raft.NodeId;
-import io.balsa.transport.TcpTransport;
+import io.balsa.peer.transport.TcpTransport;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,7 +1,7 @@
 package io.balsa.server.config;
 
-import io.balsa.admission.ClientLimits;
-import io.balsa.health.Location;
+import io.balsa.port.admission.ClientLimits;
+import io.balsa.report.health.Location;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
 import io.balsa.raft.NodeId;

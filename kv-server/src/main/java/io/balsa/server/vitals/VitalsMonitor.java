@@ -1,13 +1,13 @@
 package io.balsa.server.vitals;
 
-import static io.balsa.logging.ServerLog.LOG;
+import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.handover.HandoverPolicy;
-import io.balsa.health.Speed;
-import io.balsa.health.SpeedMeter;
-import io.balsa.health.Vitals;
-import io.balsa.journal.ElectionJournal;
-import io.balsa.journal.Handover;
+import io.balsa.server.handover.HandoverPolicy;
+import io.balsa.report.health.Speed;
+import io.balsa.report.health.SpeedMeter;
+import io.balsa.report.health.Vitals;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.elections.Handover;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.StallGuard;

@@ -1,6 +1,6 @@
 package io.balsa.storage.datadir;
 
-import io.balsa.platform.DirectoryEntries;
+import io.balsa.base.platform.DirectoryEntries;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

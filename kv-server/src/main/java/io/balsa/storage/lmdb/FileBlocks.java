@@ -1,6 +1,6 @@
 package io.balsa.storage.lmdb;
 
-import io.balsa.platform.Platform;
+import io.balsa.base.platform.Platform;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.balsa.storage.log;
 
-import io.balsa.platform.Daemons;
+import io.balsa.base.platform.Daemons;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;

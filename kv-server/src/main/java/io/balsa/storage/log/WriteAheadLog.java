@@ -2,7 +2,7 @@ package io.balsa.storage.log;
 
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
-import io.balsa.platform.DirectoryEntries;
+import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.LogEntry;
 import io.balsa.storage.datadir.UnreadableFileException;

@@ -1,6 +1,6 @@
 package io.balsa.storage.state;
 
-import io.balsa.platform.Sha256;
+import io.balsa.base.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -2,14 +2,14 @@ package io.balsa.storage.state;
 
 import io.balsa.node.Snapshots;
 import io.balsa.node.StorageException;
-import io.balsa.platform.Daemons;
+import io.balsa.base.platform.Daemons;
 import io.balsa.raft.Check;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTask;
 import io.balsa.raft.SnapshotTransferId;
-import io.balsa.snapshot.SnapshotDecoder;
+import io.balsa.storage.snapshot.SnapshotDecoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.balsa.storage.state;
 
-import io.balsa.snapshot.SnapshotDecoder;
+import io.balsa.storage.snapshot.SnapshotDecoder;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package io.balsa.storage.state;
 
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
-import io.balsa.snapshot.SnapshotEncoder;
+import io.balsa.storage.snapshot.SnapshotEncoder;
 import io.balsa.storage.lmdb.Environments;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
-import io.balsa.snapshot.SnapshotDecoder;
+import io.balsa.storage.snapshot.SnapshotDecoder;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.Environments;
 import io.balsa.storage.lmdb.FileBlocks;

@@ -3,9 +3,9 @@ package io.balsa.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.backup.BackupHead;
+import io.balsa.storage.backup.BackupHead;
 import io.balsa.cli.Terminal;
-import io.balsa.snapshot.SnapshotEncoder;
+import io.balsa.storage.snapshot.SnapshotEncoder;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.balsa.admission.auth.Tokens;
+import io.balsa.port.admission.auth.Tokens;
 import io.balsa.cli.Balsa;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.ServerProcess;

@@ -2,7 +2,7 @@ package io.balsa.cli.cert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.platform.FileModes;
+import io.balsa.base.platform.FileModes;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

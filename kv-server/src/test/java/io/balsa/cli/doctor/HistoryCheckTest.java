@@ -2,7 +2,7 @@ package io.balsa.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.json.JsonObject;
+import io.balsa.base.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

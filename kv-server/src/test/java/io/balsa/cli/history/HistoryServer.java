@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
-import io.balsa.launch.DoctorCommand;
+import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.testkit.LocalNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

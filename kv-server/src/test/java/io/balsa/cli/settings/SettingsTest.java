@@ -3,6 +3,7 @@ package io.balsa.cli.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.server.options.ServerOptions;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
@@ -41,7 +42,7 @@ class SettingsTest {
         private boolean auth;
 
         @SuppressWarnings("UnusedVariable") // Settings looks for it.
-        @Option(names = Settings.FILE_OPTION)
+        @Option(names = ServerOptions.FILE_OPTION)
         private @Nullable Path settings;
 
         @Override

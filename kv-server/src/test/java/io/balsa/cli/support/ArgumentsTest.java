@@ -1,5 +1,7 @@
 package io.balsa.cli.support;
 
+import io.balsa.base.arguments.Arguments;
+
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

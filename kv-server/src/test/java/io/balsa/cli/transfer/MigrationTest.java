@@ -1,8 +1,8 @@
 package io.balsa.cli.transfer;
 
-import static io.balsa.etcd.Messages.operation;
-import static io.balsa.etcd.Messages.put;
-import static io.balsa.etcd.Messages.single;
+import static io.balsa.port.etcd.Messages.operation;
+import static io.balsa.port.etcd.Messages.put;
+import static io.balsa.port.etcd.Messages.single;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -12,15 +12,15 @@ import io.balsa.client.ClusterRight;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
 import io.balsa.client.User;
-import io.balsa.etcd.EtcdClient;
+import io.balsa.port.etcd.EtcdClient;
 import io.balsa.etcd.proto.KeyValue;
 import io.balsa.etcd.proto.LeaseGrantRequest;
 import io.balsa.etcd.proto.LeaseRevokeRequest;
 import io.balsa.etcd.proto.LeaseTimeToLiveRequest;
 import io.balsa.etcd.proto.TxnRequest;
-import io.balsa.etcd.rpc.Errors;
-import io.balsa.etcd.rpc.Methods;
-import io.balsa.json.JsonObject;
+import io.balsa.port.etcd.rpc.Errors;
+import io.balsa.port.etcd.rpc.Methods;
+import io.balsa.base.json.JsonObject;
 import io.balsa.process.Ports;
 import io.balsa.testkit.HttpProxy;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.balsa.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.admission.auth.Tokens;
+import io.balsa.port.admission.auth.Tokens;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.AccessEdit;
 import io.balsa.kv.Command;
@@ -18,7 +18,7 @@ import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.watch.MachineNode;
+import io.balsa.port.watch.MachineNode;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

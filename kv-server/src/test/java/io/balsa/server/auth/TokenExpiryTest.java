@@ -4,7 +4,7 @@ import static io.balsa.server.auth.SteadyClock.GRACE_MILLIS;
 import static io.balsa.server.auth.TokenExpiry.INTERVAL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.admission.auth.Tokens;
+import io.balsa.port.admission.auth.Tokens;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
@@ -12,7 +12,7 @@ import io.balsa.kv.Role;
 import io.balsa.kv.TokenDetails;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.Reference;
-import io.balsa.watch.MachineNode;
+import io.balsa.port.watch.MachineNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

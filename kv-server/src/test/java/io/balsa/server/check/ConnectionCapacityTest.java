@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.balsa.health.OpenFileLimit;
+import io.balsa.report.health.OpenFileLimit;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;

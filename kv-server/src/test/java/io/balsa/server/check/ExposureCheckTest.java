@@ -3,8 +3,8 @@ package io.balsa.server.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.admission.ProtectedMode;
-import io.balsa.launch.ServerOptions;
+import io.balsa.port.admission.ProtectedMode;
+import io.balsa.server.options.ServerOptions;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,8 +3,8 @@ package io.balsa.server.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.admission.ClientLimits;
-import io.balsa.health.Location;
+import io.balsa.port.admission.ClientLimits;
+import io.balsa.report.health.Location;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
 import io.balsa.raft.NodeId;

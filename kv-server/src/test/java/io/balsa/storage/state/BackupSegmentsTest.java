@@ -16,7 +16,7 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
-import io.balsa.snapshot.SnapshotDecoder;
+import io.balsa.storage.snapshot.SnapshotDecoder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

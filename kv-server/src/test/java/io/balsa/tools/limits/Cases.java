@@ -3,7 +3,7 @@ package io.balsa.tools.limits;
 import static io.balsa.tools.limits.Case.Kind.LARGE_RESPONSE;
 import static io.balsa.tools.limits.Case.Kind.STREAM;
 
-import io.balsa.api.batch.BinaryBodies;
+import io.balsa.port.http.batch.BinaryBodies;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.balsa.tools.limits;
 
-import io.balsa.etcd.AllMethods;
-import io.balsa.etcd.rpc.Method;
-import io.balsa.etcd.rpc.Methods;
+import io.balsa.port.etcd.AllMethods;
+import io.balsa.port.etcd.rpc.Method;
+import io.balsa.port.etcd.rpc.Methods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

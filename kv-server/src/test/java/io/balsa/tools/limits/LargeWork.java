@@ -1,18 +1,18 @@
 package io.balsa.tools.limits;
 
-import static io.balsa.etcd.Messages.bytes;
-import static io.balsa.etcd.Messages.operation;
-import static io.balsa.etcd.Messages.prefix;
-import static io.balsa.etcd.Messages.put;
+import static io.balsa.port.etcd.Messages.bytes;
+import static io.balsa.port.etcd.Messages.operation;
+import static io.balsa.port.etcd.Messages.prefix;
+import static io.balsa.port.etcd.Messages.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.etcd.EtcdClient;
+import io.balsa.port.etcd.EtcdClient;
 import io.balsa.etcd.proto.DeleteRangeRequest;
 import io.balsa.etcd.proto.TxnRequest;
 import io.balsa.etcd.proto.WatchCreateRequest;
 import io.balsa.etcd.proto.WatchRequest;
-import io.balsa.etcd.rpc.Methods;
+import io.balsa.port.etcd.rpc.Methods;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoopGroup;

@@ -1,6 +1,6 @@
 package io.balsa.tools.limits;
 
-import io.balsa.etcd.rpc.Method;
+import io.balsa.port.etcd.rpc.Method;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

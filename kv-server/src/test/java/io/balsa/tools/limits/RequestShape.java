@@ -7,7 +7,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.balsa.etcd.rpc.Method;
+import io.balsa.port.etcd.rpc.Method;
 import io.balsa.kv.Key;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package io.balsa.cli.files.pull;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.balsa.client.KeyValue;
-import io.balsa.platform.Sha256;
+import io.balsa.base.platform.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;

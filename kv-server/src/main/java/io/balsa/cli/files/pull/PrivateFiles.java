@@ -3,8 +3,8 @@ package io.balsa.cli.files.pull;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.balsa.platform.AtomicFile;
-import io.balsa.platform.FileModes;
+import io.balsa.base.platform.AtomicFile;
+import io.balsa.base.platform.FileModes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.balsa.cli.files.FileNames;
 import io.balsa.client.KeyValue;
-import io.balsa.platform.Renames;
+import io.balsa.base.platform.Renames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;

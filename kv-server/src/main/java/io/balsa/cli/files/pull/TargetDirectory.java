@@ -3,8 +3,8 @@ package io.balsa.cli.files.pull;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.balsa.cli.files.FileNames;
-import io.balsa.platform.FileModes;
-import io.balsa.platform.Renames;
+import io.balsa.base.platform.FileModes;
+import io.balsa.base.platform.Renames;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;

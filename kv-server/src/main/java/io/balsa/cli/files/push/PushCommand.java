@@ -11,7 +11,7 @@ import io.balsa.cli.plan.PlanWriter;
 import io.balsa.cli.plan.PrefixGuard;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.plan.WritePlan;
-import io.balsa.cli.support.Arguments;
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;

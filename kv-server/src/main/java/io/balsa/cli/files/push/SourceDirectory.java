@@ -2,7 +2,7 @@ package io.balsa.cli.files.push;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.balsa.api.keys.KeyService;
+import io.balsa.port.http.keys.KeyService;
 import io.balsa.cli.files.FileNames;
 import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.files.SizeLimit;

@@ -11,7 +11,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.Holder;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
-import io.balsa.launch.RestoreCommand;
+import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.Signals;

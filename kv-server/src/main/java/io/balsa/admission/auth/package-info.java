@@ -1,5 +1,0 @@
-/** Attaches the caller's identity to the requests of both client ports. */
-@NullMarked
-package io.balsa.admission.auth;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The endpoints for backups, metrics, limits, the OpenAPI document and the dashboard. */
-@NullMarked
-package io.balsa.api.admin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The endpoints that enable authentication and manage users, roles and tokens. */
-@NullMarked
-package io.balsa.api.auth;
-
-import org.jspecify.annotations.NullMarked;

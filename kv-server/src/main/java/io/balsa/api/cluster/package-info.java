@@ -1,8 +1,0 @@
-/**
- * The endpoints for membership, leadership, election history, status and health, and the interfaces that they need from
- * the server.
- */
-@NullMarked
-package io.balsa.api.cluster;
-
-import org.jspecify.annotations.NullMarked;

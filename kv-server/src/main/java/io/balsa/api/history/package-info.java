@@ -1,5 +1,0 @@
-/** The versions of a key, and the administration of history. Reads at a revision are part of {@code keys}. */
-@NullMarked
-package io.balsa.api.history;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The {@code /v1/kv} endpoints: single keys, ranges and appends. */
-@NullMarked
-package io.balsa.api.keys;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Code shared by all endpoints: authentication, authorization, common parameters, calls to the node and error responses. */
-@NullMarked
-package io.balsa.api.support;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The {@code /v1/watch} endpoint, as a stream or a long poll. */
-@NullMarked
-package io.balsa.api.watch;
-
-import org.jspecify.annotations.NullMarked;

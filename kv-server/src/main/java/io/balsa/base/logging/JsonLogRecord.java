@@ -1,0 +1,29 @@
+package io.balsa.base.logging;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import io.balsa.base.json.JsonLine;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+
+/** A log record as one line of JSON. */
+public final class JsonLogRecord {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
+
+    private JsonLogRecord() {}
+
+    public static String of(ILoggingEvent event) {
+        String line = JsonLine.of(json -> {
+            json.writeStringField("time", TIME.format(event.getInstant()));
+            json.writeStringField("level", event.getLevel().toString());
+            json.writeStringField("thread", event.getThreadName());
+            json.writeStringField("logger", event.getLoggerName());
+            json.writeStringField("message", event.getFormattedMessage());
+            if (event.getThrowableProxy() != null) {
+                json.writeStringField("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+            }
+        });
+        return line + "\n";
+    }
+}

@@ -1,5 +1,0 @@
-/** etcd's KV service: translates its requests into Balsa's commands and queries. */
-@NullMarked
-package io.balsa.etcd.kv;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** etcd's Watch service, on the same watch engine as the native API. */
-@NullMarked
-package io.balsa.etcd.watch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decides when a leader transfers leadership by itself. It reads no clock, so the simulation runs it. */
-@NullMarked
-package io.balsa.handover;
-
-import org.jspecify.annotations.NullMarked;

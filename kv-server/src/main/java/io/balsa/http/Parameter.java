@@ -1,4 +1,0 @@
-package io.balsa.http;
-
-/** The name of a query parameter. */
-public record Parameter(String name) {}

@@ -1,5 +1,0 @@
-/** Reading and writing of JSON objects, and JSON error messages, shared by the server and the command line. */
-@NullMarked
-package io.balsa.json;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The commands that run a server or work on its data directory: {@code server}, {@code doctor}, {@code recover} and
- * {@code restore}.
- */
-@NullMarked
-package io.balsa.launch;
-
-import org.jspecify.annotations.NullMarked;

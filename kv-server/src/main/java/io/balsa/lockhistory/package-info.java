@@ -1,5 +1,0 @@
-/** The recent holders of locks and elections, which each server records as it applies the log. */
-@NullMarked
-package io.balsa.lockhistory;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,85 @@
+package io.balsa.port.admission;
+
+import io.vertx.core.Vertx;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the time that one pass of an event loop spends on large request bodies, including rejected ones. A small
+ * request, such as a lease renewal, then waits for one time slice instead of a thousand uploads. Owned by that loop.
+ */
+public final class LoopPacer {
+
+    /** Requests with a body up to this size are never paused. */
+    public static final int SMALL_BODY_BYTES = 16 << 10;
+
+    static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /**
+     * The maximum number of paused uploads that are resumed in one time slice. The slice's time limit is not enough,
+     * because each resumed upload also causes a socket read after the slice has ended.
+     */
+    static final int RESUMES_PER_ROUND = 16;
+
+    private final Executor nextPass;
+    private final LongSupplier nanoClock;
+    private final Set<Runnable> paused = new LinkedHashSet<>();
+    private boolean inRound;
+    private long roundStartNanos;
+
+    /** Creates a pacer for the current event loop of {@code vertx}. */
+    public LoopPacer(Vertx vertx) {
+        this(task -> vertx.setTimer(1, timer -> task.run()), System::nanoTime);
+    }
+
+    /** Creates a pacer. {@code nextPass} runs a task after the event loop has next polled its sockets. */
+    LoopPacer(Executor nextPass, LongSupplier nanoClock) {
+        this.nextPass = nextPass;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns whether work on a large body must wait. If so, {@code resume} runs in a later time slice. */
+    public boolean pauses(Runnable resume) {
+        if (!inRound) {
+            beginRound();
+        }
+        if (paused.isEmpty() && hasTime()) {
+            return false;
+        }
+        paused.add(resume);
+        return true;
+    }
+
+    /**
+     * Removes the waiting task of a cancelled request from the queue, so that the queue never has more entries than
+     * there are open requests.
+     */
+    public void cancel(Runnable resume) {
+        paused.remove(resume);
+    }
+
+    private void beginRound() {
+        inRound = true;
+        roundStartNanos = nanoClock.getAsLong();
+        nextPass.execute(this::endRound);
+    }
+
+    private boolean hasTime() {
+        return nanoClock.getAsLong() - roundStartNanos < ROUND_NANOS;
+    }
+
+    private void endRound() {
+        inRound = false;
+        if (!paused.isEmpty()) {
+            beginRound();
+        }
+        for (int i = 0; i < RESUMES_PER_ROUND && !paused.isEmpty() && hasTime(); i++) {
+            Runnable oldest = paused.iterator().next();
+            paused.remove(oldest);
+            oldest.run();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.balsa.port.etcd.support;
+
+import io.balsa.port.etcd.rpc.Errors;
+import io.balsa.port.etcd.rpc.RpcError;
+import io.balsa.port.etcd.rpc.RpcException;
+import io.balsa.port.etcd.rpc.StatusCode;
+import io.balsa.kv.Command;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.QueryResult;
+
+/** Turns the state machine's refusals into etcd's errors. Limits that etcd does not have get messages of their own. */
+public final class Failures {
+    private Failures() {}
+
+    /** Returns the outcome if it has the expected type, and otherwise throws the {@link RpcException} for it. */
+    public static <T extends Outcome> T expect(Class<T> type, Outcome outcome) {
+        if (type.isInstance(outcome)) {
+            return type.cast(outcome);
+        }
+        throw new RpcException(error(outcome));
+    }
+
+    private static RpcError error(Outcome outcome) {
+        if (outcome instanceof Outcome.LeaseNotFound) {
+            return Errors.LEASE_NOT_FOUND;
+        } else if (outcome instanceof Outcome.LeaseExists) {
+            return Errors.LEASE_EXISTS;
+        } else if (outcome instanceof Outcome.PreconditionFailed) {
+            return Errors.KEY_NOT_FOUND;
+        } else if (outcome instanceof Outcome.FutureRevision) {
+            return Errors.FUTURE_REVISION;
+        } else if (outcome instanceof Outcome.Compacted) {
+            return Errors.COMPACTED;
+        } else if (outcome instanceof Outcome.RangeTooLarge range) {
+            return limit(
+                    range.keysMax() > Command.Txn.RANGE_KEYS_MAX
+                            ? "this delete can contain at most " + range.keysMax() + " keys; use smaller ranges"
+                            : "the ranges of a transaction, or of a delete with prev_kv, can contain at most "
+                                    + range.keysMax()
+                                    + " keys (fewer if they are long), and a read at a past revision counts each later version of"
+                                    + " a key as one more");
+        } else if (outcome instanceof Outcome.AnswerTooLarge answer) {
+            return limit("the transaction reads or returns more than " + answer.bytesMax() + " bytes");
+        } else if (outcome instanceof Outcome.LeasesFull full) {
+            return limit(
+                    (full.isKeyLimit() ? full.describeKeyLimit() : "there can be at most " + full.max() + " leases"));
+        }
+        return StatusCode.INTERNAL.error(
+                "balsa: unexpected outcome " + outcome.getClass().getSimpleName());
+    }
+
+    private static RpcError limit(String text) {
+        return StatusCode.RESOURCE_EXHAUSTED.error("balsa: " + text + "; nothing was changed");
+    }
+
+    /** Returns the error for a read at a revision that history cannot serve. */
+    public static RpcError error(QueryResult.NoHistory missing) {
+        return switch (missing.reason()) {
+            case DISABLED -> Errors.NOT_CAPABLE;
+            case COMPACTED -> Errors.COMPACTED;
+            case FUTURE -> Errors.FUTURE_REVISION;
+        };
+    }
+}

@@ -1,0 +1,125 @@
+package io.balsa.port.http.batch;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.balsa.port.http.support.Problems;
+import io.balsa.port.http.server.JsonText;
+import io.balsa.port.http.server.Problem;
+import io.balsa.port.http.server.Refused;
+import io.balsa.base.json.SyntaxErrors;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the JSON of a batch. A structural error rejects the entire batch with {@link Refused}. An operation that is
+ * well-formed but not allowed fails alone; see {@link BatchOperationBuilder}.
+ */
+public final class BatchReader {
+    private static final int DEPTH_MAX = 32;
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(DEPTH_MAX)
+                    .maxStringLength(BatchService.BYTES_MAX)
+                    .build())
+            .build();
+
+    private final JsonParser json;
+    private final BatchOperationBuilder builder = new BatchOperationBuilder();
+
+    private BatchReader(JsonParser json) {
+        this.json = json;
+    }
+
+    static List<BatchOperation> read(ByteBuffer body) {
+        try (JsonParser json = parser(body)) {
+            return new BatchReader(json).document();
+        } catch (JsonProcessingException notJson) {
+            throw bad("the body is not valid JSON: " + SyntaxErrors.describe(notJson));
+        } catch (CharConversionException notText) {
+            throw bad("the body is not valid UTF-8");
+        } catch (IOException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    public static JsonParser parser(ByteBuffer body) throws IOException {
+        return JsonText.parser(JSON, body);
+    }
+
+    private List<BatchOperation> document() throws IOException {
+        if (json.nextToken() != JsonToken.START_OBJECT) {
+            throw bad("the body must be a JSON object such as {\"operations\":[{\"op\":\"get\",\"key\":\"a\"}]}");
+        }
+        List<BatchOperation> operations = null;
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            if (!json.currentName().equals("operations")) {
+                throw bad(
+                        "unknown field '" + Problems.truncated(json.currentName()) + "'; supported fields: operations");
+            }
+            if (operations != null) {
+                throw bad("duplicate field 'operations'");
+            }
+            operations = operations();
+        }
+        if (operations == null) {
+            throw bad("missing field 'operations'");
+        }
+        if (json.nextToken() != null) {
+            throw bad("unexpected content after the batch");
+        }
+        return operations;
+    }
+
+    private List<BatchOperation> operations() throws IOException {
+        if (json.nextToken() != JsonToken.START_ARRAY) {
+            throw bad("'operations' must be an array");
+        }
+        List<BatchOperation> operations = new ArrayList<>();
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (operations.size() == BatchService.OPERATIONS_MAX) {
+                throw new Refused(Problems.tooManyOperations(BatchService.OPERATIONS_MAX));
+            }
+            String error = operation();
+            if (error != null) {
+                throw bad("operations[" + operations.size() + "]: " + error);
+            }
+            operations.add(builder.toOperation());
+        }
+        return operations;
+    }
+
+    /** Reads one operation into the builder. Returns a message for a structural error, otherwise null. */
+    private @Nullable String operation() throws IOException {
+        if (json.currentToken() != JsonToken.START_OBJECT) {
+            return "an operation must be an object";
+        }
+        builder.clear();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            BatchOperationBuilder.Member member = BatchOperationBuilder.Member.named(name);
+            if (member == null) {
+                return "unknown field '" + Problems.truncated(name) + "'";
+            }
+            if (!builder.markSeen(member)) {
+                return "duplicate field '" + name + "'";
+            }
+            json.nextToken();
+            String error = builder.read(member, json);
+            if (error != null) {
+                return "'" + name + "' " + error;
+            }
+        }
+        return builder.structuralError();
+    }
+
+    private static Refused bad(String detail) {
+        return new Refused(Problem.badRequest(detail));
+    }
+}

@@ -1,0 +1,237 @@
+package io.balsa.port.http.batch;
+
+import static io.balsa.port.http.support.CommonParameters.CONSISTENCY;
+import static io.balsa.port.http.support.CommonParameters.TIMEOUT;
+
+import io.balsa.port.http.lease.LeaseService;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.KeyJson;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.Problems;
+import io.balsa.port.http.support.Responses;
+import io.balsa.port.http.support.RoutePermission;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.port.http.server.Limits;
+import io.balsa.port.http.server.Problem;
+import io.balsa.port.http.server.Refused;
+import io.balsa.port.http.server.RequestHead;
+import io.balsa.port.http.server.Route;
+import io.balsa.port.http.server.Routes;
+import io.balsa.port.http.server.Service;
+import io.balsa.kv.Command;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.Consistency;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.ReadResult;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.node.WriteResult;
+import io.balsa.raft.NodeId;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /v1/batch}: executes independent operations in one request and returns a result for each. A well-formed batch
+ * gets status 200, or a redirect if it has writes and another server is the leader.
+ */
+public final class BatchService implements Service {
+    public static final int OPERATIONS_MAX = 1_024;
+    public static final int BYTES_MAX = Limits.REQUEST_BYTES_MAX;
+    /** The limit on the keys and values that one batch returns. Reads beyond it fail and must be retried. */
+    public static final int RESPONSE_BYTES_MAX = 2 << 20;
+
+    private static final int RETRY_AFTER_SECONDS = 1;
+
+    private final NodeGateway gateway;
+    private final Responses responses;
+    private final Consumer<Batch> responder = this::ended;
+
+    public BatchService(NodeGateway gateway) {
+        this.gateway = gateway;
+        this.responses = gateway.responses;
+    }
+
+    @Override
+    public void register(Routes routes) {
+        routes.post("/v1/batch", this::begin)
+                .requires(RoutePermission.WRITE)
+                .parameters(CONSISTENCY, TIMEOUT, Route.FORWARD)
+                .takesBody()
+                .writes();
+    }
+
+    private void begin(Exchange exchange) {
+        RequestHead head = exchange.head();
+        if (head.idempotencyKey() != null) {
+            throw new Refused(Problem.badRequest(
+                    "a batch does not accept the Idempotency-Key header; set idempotencyKey on each operation"));
+        }
+        exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
+    }
+
+    private void start(Exchange exchange, ByteBuffer body) {
+        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        Consistency consistency = CommonParameters.consistency(exchange.parameters());
+        List<BatchOperation> operations =
+                BinaryBatchReader.accepts(exchange.head().contentType())
+                        ? BinaryBatchReader.read(body)
+                        : BatchReader.read(body);
+        int more = Math.max(0, operations.size() - 1);
+        if (operations.stream().allMatch(BatchOperation::isRenewal)) {
+            exchange.admitMoreRenewals(more);
+        } else {
+            exchange.admitMoreRequests(more);
+        }
+        if (operations.stream().noneMatch(BatchOperation::isWrite)) {
+            exchange.response().markReadOnly();
+        }
+        exchange.delegate();
+        new Batch(exchange, operations, responder)
+                .start(
+                        gateway.node(exchange),
+                        consistency,
+                        timeoutMillis,
+                        exchange.head().idempotencySince());
+    }
+
+    /** Sends the response, after every operation has its result. */
+    private void ended(Batch batch) {
+        Exchange exchange = batch.exchange();
+        WriteResult.NotApplied notLeader = batch.notLeaderRejection();
+        if (notLeader != null && responses.url(notLeader.leader()) != null) {
+            responses.refused(exchange, notLeader.reason(), notLeader.leader(), notLeader.term());
+            return;
+        }
+        JsonBuffer json = exchange.response().json();
+        json.beginObject();
+        json.beginArray("results");
+        long revision = -1;
+        Consistency consistency = null;
+        for (BatchOperation operation : batch.operations()) {
+            json.beginObject();
+            revision = Math.max(revision, result(exchange, json, operation));
+            json.endObject();
+            if (operation.readResult instanceof ReadResult.Served served && consistency != Consistency.LEASE) {
+                consistency = served.consistency(); // Report LEASE if any read used the leader's lease.
+            }
+        }
+        json.endArray();
+        json.endObject();
+        NodeStatus status = responses.node.status();
+        responses.raftHeaders(exchange, status.leader(), status.term());
+        if (revision >= 0) {
+            responses.revisionHeader(exchange, revision);
+            responses.writeSinceHeader(exchange, batch.writtenIndex());
+        }
+        if (consistency != null) {
+            responses.consistencyHeader(exchange, consistency);
+        }
+        exchange.response().send(200, json);
+    }
+
+    /** Writes one operation's result as JSON. Returns the store revision of that result, or -1 if it has none. */
+    private long result(Exchange exchange, JsonBuffer json, BatchOperation operation) {
+        if (operation.problem != null) {
+            problem(json, operation.problem);
+        } else if (operation.writeResult instanceof WriteResult.Applied applied) {
+            if (applied.outcome() instanceof Outcome.Denied denied) {
+                problem(json, responses.deniedInPart(exchange, targetOf(operation), denied.authenticated()));
+            } else {
+                outcome(exchange, json, operation, applied.outcome());
+            }
+            return applied.outcome().revision();
+        } else if (operation.writeResult instanceof WriteResult.NotApplied refused) {
+            refused(exchange, json, refused.reason(), refused.leader());
+        } else if (operation.writeResult instanceof WriteResult.Unknown unknown) {
+            problem(json, Problems.of(unknown.reason(), unknown.leader(), operation.idempotent));
+        } else if (operation.readResult instanceof ReadResult.Served served
+                && served.result() instanceof QueryResult.Denied denied) {
+            problem(json, responses.deniedInPart(exchange, targetOf(operation), denied.authenticated()));
+        } else if (operation.readResult instanceof ReadResult.Served served) {
+            found(json, operation, ((QueryResult.One) served.result()).keyValue());
+            return served.result().revision();
+        } else if (operation.readResult instanceof ReadResult.Refused refused) {
+            refused(exchange, json, refused.reason(), refused.leader());
+        }
+        return -1;
+    }
+
+    private static void outcome(Exchange exchange, JsonBuffer json, BatchOperation operation, Outcome outcome) {
+        Problem problem = Problems.of(outcome);
+        if (problem != null) {
+            problem(json, problem);
+        } else if (outcome instanceof Outcome.Written written) {
+            json.field("status", written.created() ? 201 : 200);
+            KeyJson.fields(json, Objects.requireNonNull(operation.key), written);
+            if (operation.lease != 0) {
+                boolean isOwn = operation.lease == BatchOperation.OWN_LEASE;
+                json.field("lease", isOwn ? written.modRevision() : operation.lease);
+            }
+        } else if (outcome instanceof Outcome.Granted granted) {
+            long remainingMillis = LeaseService.remainingMillis(exchange, granted);
+            if (remainingMillis == 0) {
+                problem(json, Problems.of(Uncertainty.COMMIT_TIMEOUT, null, true));
+            } else {
+                json.field("status", 200);
+                LeaseService.fields(json, granted, remainingMillis);
+            }
+        } else if (outcome instanceof Outcome.Deleted deleted) {
+            json.field("status", 200);
+            KeyJson.fields(json, deleted);
+        }
+    }
+
+    private static void found(JsonBuffer json, BatchOperation operation, @Nullable KeyValue found) {
+        if (found == null) {
+            problem(json, Problems.keyNotFound(Objects.requireNonNull(operation.key)));
+        } else if (!operation.condition.holds(found.modRevision())) {
+            problem(json, Problems.preconditionFailed(found.modRevision()));
+        } else if (operation.ifNoneMatch != null && operation.ifNoneMatch.holds(found.modRevision())) {
+            json.field("status", 304);
+        } else {
+            json.field("status", 200);
+            KeyJson.fields(json, found, true);
+        }
+    }
+
+    private void refused(Exchange exchange, JsonBuffer json, Refusal reason, @Nullable NodeId leader) {
+        Problem problem = responses.problem(reason, leader);
+        problem(json, problem);
+        String location = responses.location(exchange, problem, leader);
+        if (location != null) {
+            json.field("location", location);
+        }
+    }
+
+    /** Writes an error, with a field in place of the {@code Retry-After} header. */
+    private static void problem(JsonBuffer json, Problem problem) {
+        problem.fieldsTo(json);
+        if (problem.code().retryAfter()) {
+            json.field("retryAfter", RETRY_AFTER_SECONDS);
+        }
+    }
+
+    /** Returns the audit log target of an operation, such as {@code get app/1}. */
+    private static String targetOf(BatchOperation operation) {
+        if (operation.command == null) {
+            return "get " + operation.key;
+        }
+        try {
+            Command command = CommandCodec.decode(operation.command).unwrapped();
+            return command instanceof LeaseCommand.KeepAlive renewal
+                    ? "keepalive " + renewal.lease()
+                    : (command instanceof Command.Delete ? "delete " : "put ") + operation.key;
+        } catch (MalformedCommandException impossible) {
+            throw new AssertionError("this server encoded it", impossible);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.balsa.port.http.server;
+
+import io.balsa.port.admission.PortLimits;
+import io.balsa.port.admission.StallTimeouts;
+import io.netty.channel.Channel;
+
+/** Tracks the timeouts of one connection. Owned by its event loop. */
+final class ConnectionTimeouts {
+
+    private final Channel channel;
+    private final PortLimits limits;
+
+    /** When the first byte of the incomplete request arrived, or negative if there is no such request. */
+    private long arrivingSince = -1;
+
+    private long lastReceivedMillis;
+    private boolean inBody;
+    /** The number of requests that are waiting for the node to respond. */
+    private int waiting;
+
+    private long lastActivity;
+    /** When the client stopped reading its responses, or negative while it reads them. */
+    private long stalledSince = -1;
+    /** The connection is closed if the client reads nothing for this long. */
+    private long stallMillisMax = StallTimeouts.RESPONSE_MILLIS;
+
+    ConnectionTimeouts(Channel channel, PortLimits limits, long nowMillis) {
+        this.channel = channel;
+        this.limits = limits;
+        this.lastActivity = nowMillis;
+    }
+
+    /** Records that part of a request has arrived. */
+    void arriving(boolean body, long nowMillis) {
+        if (arrivingSince < 0) {
+            arrivingSince = nowMillis;
+        }
+        inBody = body;
+        lastReceivedMillis = nowMillis;
+    }
+
+    /** Restarts the upload stall timer after the server paused reading, which must not count against the client. */
+    void readingResumed(long nowMillis) {
+        lastReceivedMillis = nowMillis;
+    }
+
+    /**
+     * Returns whether an upload has been idle for longer than the timeout that applies when request memory is scarce.
+     */
+    boolean isUploadStalled(long nowMillis) {
+        return channel.config().isAutoRead() && nowMillis - lastReceivedMillis > StallTimeouts.SCARCE_MILLIS;
+    }
+
+    /** Records that a request has arrived completely. */
+    void arrived(long nowMillis) {
+        arrivingSince = -1;
+        inBody = false;
+        lastActivity = nowMillis;
+    }
+
+    /** Records that a request is waiting for the node, which suspends the idle and request timeouts. */
+    void onWaitStarted() {
+        waiting++;
+    }
+
+    /** Records the response to a request that was counted by {@link #onWaitStarted}. */
+    void onWaitEnded(long nowMillis) {
+        waiting--;
+        lastActivity = nowMillis;
+        if (arrivingSince >= 0) {
+            // Restart the timeout of a partly received pipelined request, which the server did not read during the
+            // wait.
+            arrivingSince = nowMillis;
+        }
+    }
+
+    void useStreamTimeout() {
+        stallMillisMax = StallTimeouts.STREAM_MILLIS;
+    }
+
+    /** Resets the stall timer, because the client has read most of the pending data. */
+    void resetStallTimer() {
+        stalledSince = -1;
+    }
+
+    /** Returns whether the stall, request or idle timeout has expired. Called periodically. */
+    boolean isExpired(long nowMillis) {
+        if (channel.isWritable()) {
+            stalledSince = -1;
+        } else if (stalledSince < 0) {
+            stalledSince = nowMillis;
+        } else if (nowMillis - stalledSince > stallMillisMax) {
+            return true;
+        }
+        if (waiting > 0) {
+            return false;
+        }
+        if (arrivingSince >= 0) {
+            long max = inBody ? limits.headMillisMax() + limits.bodyMillisMax() : limits.headMillisMax();
+            return nowMillis - arrivingSince > max;
+        }
+        return nowMillis - lastActivity > limits.idleMillisMax();
+    }
+}

@@ -1,0 +1,40 @@
+package io.balsa.port.http.server;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import io.balsa.client.internal.support.Utf8;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Validates a body's encoding before Jackson parses it. Jackson accepts overlong UTF-8 sequences, which would let a key
+ * pass a filter that inspects the raw bytes under a different spelling.
+ */
+public final class JsonText {
+    private JsonText() {}
+
+    /**
+     * Returns a parser for {@code body}, without copying it if possible.
+     *
+     * @throws CharConversionException if the body is not UTF-8
+     */
+    public static JsonParser parser(JsonFactory json, ByteBuffer body) throws IOException {
+        byte[] bytes;
+        int from = 0;
+        int length = body.remaining();
+        if (body.hasArray()) {
+            bytes = body.array();
+            from = body.arrayOffset() + body.position();
+        } else {
+            bytes = new byte[length];
+            body.get(body.position(), bytes);
+        }
+        // JSON has no NUL, and Jackson would take one in the first two bytes as the sign of another encoding.
+        boolean startsWithNul = length >= 2 && (bytes[from] == 0 || bytes[from + 1] == 0);
+        if (startsWithNul || !Utf8.isValid(bytes, from, from + length)) {
+            throw new CharConversionException();
+        }
+        return json.createParser(bytes, from, length);
+    }
+}

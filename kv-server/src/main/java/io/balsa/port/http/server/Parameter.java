@@ -1,0 +1,4 @@
+package io.balsa.port.http.server;
+
+/** The name of a query parameter. */
+public record Parameter(String name) {}

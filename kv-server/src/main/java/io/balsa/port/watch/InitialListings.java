@@ -1,0 +1,147 @@
+package io.balsa.port.watch;
+
+import io.balsa.kv.Change;
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.node.Consistency;
+import io.balsa.node.Node;
+import io.balsa.node.ReadResult;
+import java.util.ArrayDeque;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Delivers the current keys and lock holders to new watches, a few pages at a time to limit the load on the Raft
+ * thread. Owned by the thread of a {@link WatchLoop}.
+ */
+final class InitialListings {
+    private static final int PAGES_MAX = 2;
+    private static final int PAGE_KEYS_MAX = 500;
+    private static final long PAGE_BYTES_MAX = 128 << 10;
+    private static final long TIMEOUT_MILLIS = 5_000;
+
+    private final Node node;
+    private final Executor thread;
+    private final Predicate<Watch> allowed;
+    private final Consumer<Watch> listed;
+    private final ArrayDeque<Watch> waiting = new ArrayDeque<>();
+    private int inFlight;
+
+    /**
+     * @param allowed whether a watch is still authorized to receive the page that was just read
+     * @param listed receives each watch whose listing is complete, as of {@link Watch#revision} or later
+     */
+    InitialListings(Node node, Executor thread, Predicate<Watch> allowed, Consumer<Watch> listed) {
+        this.allowed = allowed;
+        this.node = node;
+        this.thread = thread;
+        this.listed = listed;
+    }
+
+    void begin(Watch watch) {
+        watch.phase = Watch.Phase.LISTING;
+        watch.revision = -1;
+        watch.selector = 0;
+        watch.lastKey = null;
+        add(watch);
+    }
+
+    /** Queues the read of the watch's next page, unless one is already pending. */
+    void add(Watch watch) {
+        if (!watch.isQueued) {
+            watch.isQueued = true;
+            waiting.add(watch);
+            startReads();
+        }
+    }
+
+    /** Starts reading the next page for waiting watches. Also called at every tick, to retry rejected reads. */
+    void startReads() {
+        while (inFlight < PAGES_MAX && !waiting.isEmpty()) {
+            Watch watch = waiting.remove();
+            if (watch.phase == Watch.Phase.LISTING) {
+                inFlight++;
+                // A stale read suffices: the watch began with a linearizable read, and the local state only advances.
+                node.read(
+                        next(watch),
+                        Consistency.STALE,
+                        TIMEOUT_MILLIS,
+                        result -> thread.execute(() -> onPage(watch, result)));
+            }
+        }
+    }
+
+    private static Query next(Watch watch) {
+        Selection.Selector selector = watch.selection.selectors.get(watch.selector);
+        if (selector.kind() == Selection.Kind.LOCK) {
+            return new Query.Lock(Key.of(selector.bytes()));
+        }
+        return selector.isPrefix()
+                ? new Query.Page(
+                        KeyRange.ofPrefix(selector.bytes()),
+                        watch.lastKey,
+                        PAGE_KEYS_MAX,
+                        PAGE_BYTES_MAX,
+                        false,
+                        false,
+                        null,
+                        0)
+                : new Query.Get(Key.of(selector.bytes()));
+    }
+
+    private void onPage(Watch watch, ReadResult result) {
+        inFlight--;
+        if (!(result instanceof ReadResult.Served served)) {
+            waiting.add(watch); // Retried at the next tick.
+            return;
+        }
+        watch.isQueued = false;
+        if (watch.phase == Watch.Phase.LISTING && allowed.test(watch)) {
+            deliver(watch, served.result());
+        }
+        startReads();
+    }
+
+    private void deliver(Watch watch, QueryResult page) {
+        if (watch.revision < 0) {
+            // Resume from the first page's revision, so that changes made during the listing are not missed.
+            watch.revision = page.revision();
+        }
+        watch.lastKey = null;
+        if (page instanceof QueryResult.Page items) {
+            items.items().forEach(item -> deliver(watch, item));
+            watch.lastKey = items.last();
+        } else if (page instanceof QueryResult.One one && one.keyValue() != null) {
+            deliver(watch, one.keyValue());
+        } else if (page instanceof QueryResult.Lock lock && lock.holder() != null) {
+            Holder holder = lock.holder();
+            Change held = Change.ofLock(page.revision(), holder.name(), holder.fence(), holder.value());
+            watch.watcher.changed(new WatchEvent(held, -1), true);
+        }
+        if (watch.lastKey == null) {
+            watch.selector++;
+        }
+        if (watch.phase == Watch.Phase.CLOSED) {
+            return;
+        }
+        if (watch.selector == watch.selection.selectors.size()) {
+            watch.consistentFrom = page.revision();
+            listed.accept(watch);
+        } else if (watch.watcher.isReady()) {
+            add(watch);
+        }
+    }
+
+    private static void deliver(Watch watch, KeyValue item) {
+        byte[] key = item.key().toBytes();
+        boolean alreadyListed = watch.selection.matches(key, 0, key.length, watch.selector); // By an earlier selector.
+        if (!alreadyListed && watch.phase != Watch.Phase.CLOSED) {
+            watch.watcher.changed(new WatchEvent(new Change(item.modRevision(), item.key(), item), -1), true);
+        }
+    }
+}

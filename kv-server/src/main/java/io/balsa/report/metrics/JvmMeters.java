@@ -1,0 +1,37 @@
+package io.balsa.report.metrics;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import org.jspecify.annotations.Nullable;
+
+/** JVM and process metrics. Thread-safe. */
+final class JvmMeters implements AutoCloseable {
+    private @Nullable JvmGcMetrics collections;
+    private boolean closed;
+
+    /** Registers the metrics on the first call. */
+    synchronized void addTo(MeterRegistry registry) {
+        if (collections == null && !closed) {
+            collections = new JvmGcMetrics();
+            collections.bindTo(registry);
+            new ClassLoaderMetrics().bindTo(registry);
+            new JvmMemoryMetrics().bindTo(registry);
+            new JvmThreadMetrics().bindTo(registry);
+            new ProcessorMetrics().bindTo(registry);
+            new UptimeMetrics().bindTo(registry);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (collections != null) {
+            collections.close();
+        }
+    }
+}

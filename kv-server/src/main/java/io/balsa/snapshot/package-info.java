@@ -1,5 +1,0 @@
-/** The format in which snapshots and backups carry the state; see {@link SnapshotEncoder}. */
-@NullMarked
-package io.balsa.snapshot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Durations and file names that the server and the command line both read. */
-@NullMarked
-package io.balsa.text;
-
-import org.jspecify.annotations.NullMarked;

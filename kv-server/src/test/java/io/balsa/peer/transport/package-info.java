@@ -1,0 +1,4 @@
+@NullMarked
+package io.balsa.peer.transport;
+
+import org.jspecify.annotations.NullMarked;

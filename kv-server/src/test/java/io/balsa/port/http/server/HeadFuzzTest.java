@@ -1,0 +1,80 @@
+package io.balsa.port.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.fuzz.FuzzTest;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.ReferenceCountUtil;
+import io.vertx.core.http.Http1ServerConfig;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What arrives on a connection: the same requests wherever its packets end, and a head that is refused or makes sense. */
+final class HeadFuzzTest implements FuzzTest {
+    @Override
+    public List<byte[]> examples() {
+        return Stream.of(
+                        "GET /v1/kv/a?raw HTTP/1.1\r\nHost: h:80\r\nAccept: text/html;q=0.5, */*;q=.1\r\n\r\n",
+                        "PUT http://h/v1/kv/a HTTP/1.1\r\nHost: h\r\nIf-Match: \"5\"\r\nif-match: \"6\"\r\nContent-Length: 3\r\n\r\n\n a"
+                                + "GET / HTTP/1.0\r\nX: a\r\n\tb\r\n\r\n",
+                        "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n2;x=y\r\nab\r\n0\r\nT: 1\r\n\r\n",
+                        "PUT / HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nIdempotency-Since: 9\r\nIf-Fence: job=5\r\n\r\n")
+                .map(text -> text.getBytes(StandardCharsets.ISO_8859_1))
+                .toList();
+    }
+
+    @Override
+    public void check(byte[] input) {
+        assertThat(read(input, 1 + input.length / 7)).isEqualTo(read(input, input.length + 1));
+        String text = new String(input, StandardCharsets.ISO_8859_1);
+        var unused = Accept.prefersBytes(text.repeat(Limits.HEADER_BYTES_MAX / Math.max(1, text.length())));
+    }
+
+    /** All requests, in words, up to the first that is no HTTP. */
+    private static String read(byte[] input, int partBytes) {
+        ConnectionTimeouts times = new ConnectionTimeouts(
+                new EmbeddedChannel(), HttpConfig.localhost(0).limits(), 0);
+        Http1ServerConfig config = new Http1ServerConfig()
+                .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
+                .setMaxHeaderSize(Limits.HEADER_BYTES_MAX);
+        EmbeddedChannel channel = new EmbeddedChannel(new StrictDecoder(config, times, () -> 0, () -> true));
+        for (int at = 0; at < input.length; at += partBytes) {
+            channel.writeInbound(Unpooled.wrappedBuffer(input, at, Math.min(partBytes, input.length - at)));
+        }
+        List<String> read = new ArrayList<>();
+        boolean isHttp = true;
+        for (HttpObject part = channel.readInbound(); part != null; part = channel.readInbound()) {
+            isHttp &= part.decoderResult().isSuccess();
+            if (part instanceof HttpRequest request) {
+                read.add(isHttp ? "\n" + request.method() + " " + request.uri() + " " + head(request) + " " : "\nbad");
+            }
+            if (isHttp && part instanceof HttpContent content) {
+                read.add(content.content().toString(StandardCharsets.ISO_8859_1));
+            }
+            ReferenceCountUtil.release(part);
+            if (!isHttp) {
+                break;
+            }
+        }
+        channel.finishAndReleaseAll();
+        return String.join("", read);
+    }
+
+    private static String head(HttpRequest request) {
+        try {
+            RequestHead head = new RequestHead(request);
+            assertThat(head.contentLength()).isGreaterThanOrEqualTo(-1);
+            assertThat(head.isChunked() && head.contentLength() >= 0).isFalse();
+            assertThat(head.idempotencySince()).isGreaterThanOrEqualTo(-1);
+            return "good";
+        } catch (Refused refused) {
+            return refused.problem().code().text();
+        }
+    }
+}

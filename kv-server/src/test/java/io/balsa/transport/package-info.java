@@ -1,4 +1,0 @@
-@NullMarked
-package io.balsa.transport;
-
-import org.jspecify.annotations.NullMarked;
