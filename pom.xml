@@ -35,6 +35,7 @@
     <module>kv-server/etcd-proto</module>
     <module>kv-server/test-support</module>
     <module>kv-server</module>
+    <module>kv-server/cli</module>
     <module>kv-server/embedded</module>
     <module>kv-server/junit</module>
     <module>deploy/package</module>
@@ -105,7 +106,7 @@
     <!-- Test classes run in this many JVMs at a time. Each JVM loads and compiles the same classes again, so only
          modules whose tests mostly wait use several. -->
     <forkCount>1</forkCount>
-    <!-- For the client and the server. -->
+    <!-- For the client, the server and the command line. -->
     <balsa.manyForks>4</balsa.manyForks>
     <!-- JUnit interrupts a test without @Timeout after this time. -->
     <balsa.testTimeout>5m</balsa.testTimeout>
@@ -174,6 +175,11 @@
       <dependency>
         <groupId>io.balsa</groupId>
         <artifactId>kv-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.balsa</groupId>
+        <artifactId>balsa-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -535,7 +541,7 @@
 
   <profiles>
     <!-- Builds without tests.
-         mvn -Dquick -pl kv-server -am package: only kv-server.jar.
+         mvn -Dquick -pl kv-server/cli -am package: only kv-server.jar.
          mvn -Dquick=libraries -pl kv-client/spring-boot -am install: all libraries. -->
     <profile>
       <id>quick</id>

@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>kv-server</artifactId>
+      <artifactId>balsa-cli</artifactId>
       <!-- What is measured is the client that others get, in one jar with its libraries. -->
       <exclusions>
         <exclusion>
@@ -247,6 +247,13 @@
                 </filter>
                 <filter>
                   <artifact>io.balsa:kv-*</artifact>
+                  <excludes>
+                    <exclude>META-INF/licenses/**</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.balsa:balsa-cli</artifact>
                   <excludes>
                     <exclude>META-INF/licenses/**</exclude>
                     <exclude>META-INF/maven/**</exclude>

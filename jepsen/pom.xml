@@ -28,13 +28,19 @@
     </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>kv-server</artifactId>
+      <artifactId>balsa-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
     </dependency>
     <!-- Test utilities for server processes, loop devices and planted bugs. -->
+    <dependency>
+      <groupId>io.balsa</groupId>
+      <artifactId>balsa-cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+    </dependency>
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>kv-server</artifactId>

@@ -8,9 +8,9 @@
                  [io.etcd/jetcd-core "0.8.7"]
                  [jepsen "0.3.11"]]
   :source-paths ["src" "library"]
-  ;; Built by: mvn -DskipTests -pl kv-server -am package
-  :resource-paths ["../kv-server/target/kv-server.jar" "../kv-server/target/test-classes"
-                   "../kv-server/test-support/target/classes"]
+  ;; Built by: mvn -DskipTests -pl kv-server/cli -am package
+  :resource-paths ["../kv-server/target/kv-server.jar" "../kv-server/cli/target/test-classes"
+                   "../kv-server/target/test-classes" "../kv-server/test-support/target/classes"]
   ;; Headless mode is needed because Elle loads a library that would otherwise require a display.
   :jvm-opts ["-Xmx8g" "-Djava.awt.headless=true"]
   :main jepsen.balsa.library)

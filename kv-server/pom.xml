@@ -12,9 +12,6 @@
   <name>Balsa server</name>
   <properties>
     <forkCount>${balsa.manyForks}</forkCount>
-    <executable.jar>${project.basedir}/target/kv-server.jar</executable.jar>
-    <!-- Servers may be running from the executable jar, so it is built under this name and renamed last. -->
-    <unfinished.jar>${project.build.directory}/kv-server-unfinished.jar</unfinished.jar>
   </properties>
   <dependencies>
     <dependency>
@@ -81,47 +78,14 @@
       <artifactId>logback-classic</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.github.java-diff-utils</groupId>
-      <artifactId>java-diff-utils</artifactId>
-    </dependency>
   </dependencies>
   <build>
-    <!-- The plain jar, which other modules compile against; kv-server.jar is the executable one. -->
+    <!-- The library. The module in cli builds the executable kv-server.jar. -->
     <finalName>kv-server-classes</finalName>
     <plugins>
-      <plugin>
-        <!-- Records the commit for the version option. A build outside a git repository has none. -->
-        <groupId>io.github.git-commit-id</groupId>
-        <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.2.0</version>
-        <executions>
-          <execution>
-            <id>commit</id>
-            <goals>
-              <goal>revision</goal>
-            </goals>
-            <configuration>
-              <abbrevLength>8</abbrevLength>
-              <failOnNoGitDirectory>false</failOnNoGitDirectory>
-              <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
-              <generateGitPropertiesFile>true</generateGitPropertiesFile>
-              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/balsa/cli/commit.properties</generateGitPropertiesFilename>
-              <includeOnlyProperties>
-                <includeOnlyProperty>^git.commit.id.abbrev$</includeOnlyProperty>
-                <includeOnlyProperty>^git.dirty$</includeOnlyProperty>
-              </includeOnlyProperties>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -145,7 +109,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What the Jepsen suite shares with the tests here: server processes, loop devices and planted bugs. -->
+        <!-- Fixtures and the simulation, for the tests of the command line and the Jepsen suite. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -154,124 +118,6 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>executable-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <outputFile>${unfinished.jar}</outputFile>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <!-- Signatures do not hold for a merged jar, and module descriptors describe the parts. -->
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
-                    <!-- Notices.java has copied these to META-INF/licenses. -->
-                    <exclude>META-INF/*LICENSE*</exclude>
-                    <exclude>META-INF/NOTICE*</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <artifact>io.balsa:kv-client</artifact>
-                  <excludes>
-                    <exclude>META-INF/licenses/**</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                  </excludes>
-                </filter>
-                <filter>
-                  <!-- The library for x86-64 has the same metadata. -->
-                  <artifact>io.netty:netty-transport-native-epoll:jar:linux-aarch_64</artifact>
-                  <excludes>
-                    <exclude>META-INF/maven/**</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/LICENSE</resource>
-                  <file>${project.basedir}/../LICENSE</file>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                  <resource>META-INF/NOTICE</resource>
-                  <file>${project.build.directory}/NOTICE</file>
-                </transformer>
-                <!-- Each Netty part brings one; together they say which versions are in the jar. -->
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/io.netty.versions.properties</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.balsa.Main</mainClass>
-                  <manifestEntries>
-                    <Implementation-Title>Balsa</Implementation-Title>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                    <Add-Opens>java.base/java.nio java.base/sun.nio.ch</Add-Opens>
-                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                    <Multi-Release>true</Multi-Release>
-                  </manifestEntries>
-                </transformer>
-              </transformers>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- After the shade plugin, which makes the jar: plugins of a phase run in their order here. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>notices</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>${project.basedir}/../deploy/licenses/Notices.java</argument>
-                <argument>${project.basedir}/../deploy/licenses</argument>
-                <classpath/>
-                <argument>${project.build.outputDirectory}</argument>
-                <argument>${project.build.directory}/NOTICE</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>start-up-classes</id>
-            <phase>package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${java.home}/bin/java</executable>
-              <arguments>
-                <argument>-XX:TieredStopAtLevel=1</argument>
-                <argument>-cp</argument>
-                <classpath/>
-                <argument>${project.basedir}/src/build/StartUpClasses.java</argument>
-                <argument>${unfinished.jar}</argument>
-                <argument>${executable.jar}</argument>
-              </arguments>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -318,7 +164,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Its tests, which must find the bugs that are planted in it. -->
+        <!-- The base class of fuzz tests, and other fixtures. -->
         <dependency>
           <groupId>io.balsa</groupId>
           <artifactId>kv-client</artifactId>
@@ -332,18 +178,8 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>org.junit.platform</groupId>
-          <artifactId>junit-platform-launcher</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <groupId>org.awaitility</groupId>
           <artifactId>awaitility</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -367,12 +203,6 @@
           <groupId>io.grpc</groupId>
           <artifactId>grpc-stub</artifactId>
           <version>${grpc.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <!-- For kv-server/fuzz; the tests themselves run without it. -->
-        <dependency>
-          <groupId>com.code-intelligence</groupId>
-          <artifactId>jazzer</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

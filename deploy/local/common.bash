@@ -55,13 +55,13 @@ run_maven() {
 build_jar() {
   command -v mvn >/dev/null || die $EXIT_BUILD "$JAR is missing and Maven (mvn) is not installed to build it"
   printf 'building %s\n' "${JAR#"$ROOT"/}" >&2
-  run_maven -Dquick -pl kv-server -am package || die $EXIT_BUILD "the build failed; see above"
+  run_maven -Dquick -pl kv-server/cli -am package || die $EXIT_BUILD "the build failed; see above"
   [[ -f $JAR ]] || die $EXIT_BUILD "the build did not produce $JAR"
   touch "$JAR" # Maven does not rewrite an unchanged jar, which would then always look stale.
 }
 
 # Succeeds if any of the jar's source files or POMs is newer than the jar.
 jar_is_stale() {
-  [[ -n $(find "$ROOT/pom.xml" "$ROOT"/kv-{client,server}/pom.xml "$ROOT"/kv-{client,server}/src/main "$ROOT/kv-server/src/build" \
+  [[ -n $(find "$ROOT/pom.xml" "$ROOT"/kv-{client,server,server/cli}/{pom.xml,src/main} "$ROOT/kv-server/cli/src/build" \
     "$ROOT"/kv-server/etcd-proto/{pom.xml,src} -newer "$JAR" -type f -print) ]]
 }

@@ -23,7 +23,7 @@
     <!-- Its executable jar is packed; this has Maven build it first. -->
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>kv-server</artifactId>
+      <artifactId>balsa-cli</artifactId>
       <scope>provided</scope>
     </dependency>
     <!-- The same for the libraries: the starter is built after all others. -->

@@ -32,10 +32,10 @@
       <artifactId>balsa-test-support</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the build order: PackServer copies the server into this jar. -->
+    <!-- Only for the build order: PackServer copies the server from the executable jar, without the commands. -->
     <dependency>
       <groupId>io.balsa</groupId>
-      <artifactId>kv-server</artifactId>
+      <artifactId>balsa-cli</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
       <exclusions>
@@ -120,7 +120,7 @@
                 <server.jar>${server.jar}</server.jar>
               </systemPropertyVariables>
               <classpathDependencyExcludes>
-                <exclude>io.balsa:kv-server</exclude>
+                <exclude>io.balsa:balsa-cli</exclude>
                 <!-- The client jar has shaded copies of these, and its published POM omits them. Only the reactor adds them. -->
                 <exclude>io.netty:*</exclude>
                 <exclude>com.fasterxml.jackson.core:*</exclude>

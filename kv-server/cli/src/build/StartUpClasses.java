@@ -31,7 +31,7 @@ import org.objectweb.asm.Type;
  *       cannot be archived. Each call site is replaced by a generated method that uses a {@code StringBuilder}.
  * </ul>
  *
- * <p>{@code kv-server/pom.xml} runs {@code java -cp asm.jar StartUpClasses.java JAR [TARGET]}. Every rewritten class is
+ * <p>{@code kv-server/cli/pom.xml} runs {@code java -cp asm.jar StartUpClasses.java JAR [TARGET]}. Every rewritten class is
  * verified before the jar is replaced. The jar is then renamed to the target, so JVMs that run from an earlier target
  * keep their file.
  */

@@ -19,6 +19,7 @@ import org.objectweb.asm.Opcodes;
  * Unpacks the server's jar into a resource directory of {@code balsa-embedded} for {@code ServerLoader}.
  *
  * <ul>
+ *   <li>The command line's module and its library are left out.
  *   <li>Class files get the suffix {@code .classdata}, so that class path scanners and shading tools ignore them.
  *   <li>Calls that read or set system properties are redirected to {@code PrivateProperties}.
  *   <li>The names of local variables are dropped, which saves memory. Line numbers remain.
@@ -42,12 +43,20 @@ public final class PackServer {
             "java/lang/System.clearProperty",
             "java/lang/Boolean.getBoolean");
     private static final List<String> OMITTED = List.of(
+            "io/balsa/cli/",
+            "io/balsa/Main",
+            "io/balsa/TrainingRun",
+            "META-INF/maven/io.balsa/balsa-cli/",
+            "com/github/difflib/",
+            "META-INF/maven/io.github.java-diff-utils/",
+            "META-INF/licenses/io.github.java-diff-utils/",
             "ch/qos/logback/classic/",
             "META-INF/maven/ch.qos.logback/logback-classic/",
             "META-INF/services/ch.qos.",
             "META-INF/LICENSE",
             "META-INF/native-image/",
             "META-INF/versions/");
+    private static final String OMITTED_NOTICES = ".*:logback-classic:.*\n|\njava-diff-utils:.*\n.*\n";
     private static final List<String> LEGAL = List.of("META-INF/NOTICE", "META-INF/licenses/", "META-INF/maven/");
 
     private PackServer() {}
@@ -77,7 +86,7 @@ public final class PackServer {
             }
         }
         Path notice = root.resolve("META-INF/NOTICE");
-        Files.writeString(notice, Files.readString(notice).replaceAll(".*:logback-classic:.*\n", ""));
+        Files.writeString(notice, Files.readString(notice).replaceAll(OMITTED_NOTICES, ""));
         Files.writeString(
                 directory.resolve("META-INF/services/org.slf4j.spi.SLF4JServiceProvider"),
                 "io.balsa.base.logging.SystemLogProvider\n");

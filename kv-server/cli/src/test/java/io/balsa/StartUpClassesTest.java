@@ -87,7 +87,7 @@ class StartUpClassesTest {
                 .contains("5x5");
         assertThat(mentions(classes)).isTrue();
 
-        Path tool = compiled(Path.of("src/build/StartUpClasses.java"));
+        Path tool = compiled(Path.of("cli/src/build/StartUpClasses.java"));
         try (URLClassLoader loader = loader(tool, StartUpClassesTest.class.getClassLoader())) {
             loader.loadClass("StartUpClasses").getMethod("main", String[].class).invoke(null, (Object)
                     new String[] {jar.toString()});

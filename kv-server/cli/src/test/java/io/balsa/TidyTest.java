@@ -17,7 +17,6 @@ import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.balsa.client.internal.support.Utf8;
 import io.balsa.node.Timeouts;
 import java.io.IOException;
@@ -41,10 +40,56 @@ class TidyTest {
 
     private static final int METHOD_LINES_MAX = 60;
 
+    /** The command line, the server and the client, each from a directory or a jar. */
     private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_JARS)
-            .importPackages("io.balsa");
+            .importUrls(Stream.of(Main.class, InProcess.class, Utf8.class)
+                    .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                    .toList());
+
+    /** The parts of the server, and the others that each may use. ARCHITECTURE.md lists them in this order. */
+    private static final String PARTS = """
+            server: port peer storage report node raft kv tls base
+            port: storage.backup report node raft kv tls base
+            peer: node raft kv tls base
+            storage: report.elections node raft kv base
+            report: node raft kv base
+            tls: base
+            base:
+            """;
+
+    @Test
+    void partsUseOnlyLowerParts() {
+        for (String line : PARTS.lines().toList()) {
+            String[] packages = Stream.of(line.split(":? |:$"))
+                    .map(part -> "io.balsa." + part + "..")
+                    .toArray(String[]::new);
+            noClasses()
+                    .that()
+                    .resideInAPackage(packages[0])
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage("io.balsa..")
+                            .and(not(resideInAnyPackage(packages)))
+                            .and(not(resideInAnyPackage("io.balsa.client..", "io.balsa.etcd.proto"))))
+                    .check(CLASSES);
+        }
+    }
+
+    @Test
+    void clientCommandsDoNotUseTheServersInternals() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.balsa.cli..")
+                .and()
+                .resideOutsideOfPackages("io.balsa.cli.launch", "io.balsa.cli.settings")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(
+                                "io.balsa.server..",
+                                "io.balsa.port.http.server",
+                                "io.balsa.peer..",
+                                "io.balsa.storage..")
+                        .and(not(resideInAnyPackage("io.balsa.storage.backup"))))
+                .check(CLASSES);
+    }
 
     @Test
     void raftDependsOnlyOnCoreJdkPackages() {
@@ -101,13 +146,13 @@ class TidyTest {
     }
 
     @Test
-    void journalPackageDependsOnlyOnTheRaftPackageAndTheTimeoutsClass() {
+    void electionHistoryDependsOnlyOnRaftAndTheTimeoutsClass() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.journal..")
+                .resideInAPackage("io.balsa.report.elections..")
                 .should()
                 .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.balsa.journal..", "io.balsa.raft..", "java..", "org.jspecify..")
+                        resideInAnyPackage("io.balsa.report.elections..", "io.balsa.raft..", "java..", "org.jspecify..")
                                 .or(type(Timeouts.class)))
                 .check(CLASSES);
     }
@@ -127,11 +172,15 @@ class TidyTest {
     void healthDependsOnlyOnAJsonParser() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.health..")
+                .resideInAPackage("io.balsa.report.health..")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "io.balsa.health..", "io.balsa.json", "com.fasterxml.jackson.core", "java..", "org.jspecify..")
+                        "io.balsa.report.health..",
+                        "io.balsa.base.json",
+                        "com.fasterxml.jackson.core",
+                        "java..",
+                        "org.jspecify..")
                 .check(CLASSES);
     }
 
@@ -139,28 +188,12 @@ class TidyTest {
     void watchDependsOnlyOnNodeAndKv() {
         classes()
                 .that()
-                .resideInAPackage("io.balsa.watch..")
+                .resideInAPackage("io.balsa.port.watch..")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.balsa.watch..", "io.balsa.node..", "io.balsa.kv..", "java..", "org.jspecify..")
+                .resideInAnyPackage(
+                        "io.balsa.port.watch..", "io.balsa.node..", "io.balsa.kv..", "java..", "org.jspecify..")
                 .check(CLASSES);
-    }
-
-    @Test
-    void storageTransportHttpAndCliDoNotDependOnEachOther() {
-        for (String edge : List.of("storage", "transport", "http", "cli")) {
-            List<String> others = Stream.of("storage", "transport", "http", "cli")
-                    .filter(other -> !other.equals(edge))
-                    .map(other -> "io.balsa." + other + "..")
-                    .toList();
-            noClasses()
-                    .that()
-                    .resideInAPackage("io.balsa." + edge + "..")
-                    .should()
-                    .dependOnClassesThat()
-                    .resideInAnyPackage(others.toArray(String[]::new))
-                    .check(CLASSES);
-        }
     }
 
     @Test
@@ -173,7 +206,7 @@ class TidyTest {
                 .resideInAnyPackage(
                         "io.balsa.tls..",
                         "io.balsa.client.internal.pem",
-                        "io.balsa.logging..",
+                        "io.balsa.base.logging..",
                         "io.netty..",
                         "java..",
                         "javax..",
@@ -183,47 +216,23 @@ class TidyTest {
     }
 
     @Test
-    void httpAndApiDoNotDependOnHigherLayers() {
+    void httpServerIsIndependentOfTheApi() {
         noClasses()
                 .that()
-                .resideInAPackage("io.balsa.http..")
+                .resideInAPackage("io.balsa.port.http.server..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.balsa..")
                         .and(not(resideInAnyPackage(
-                                "io.balsa.http..",
-                                "io.balsa.admission",
-                                "io.balsa.metrics..",
-                                "io.balsa.audit..",
-                                "io.balsa.json..",
-                                "io.balsa.platform..",
-                                "io.balsa.text..",
+                                "io.balsa.port.http.server..",
+                                "io.balsa.port.admission",
+                                "io.balsa.report.metrics..",
+                                "io.balsa.report.audit..",
+                                "io.balsa.base.json..",
+                                "io.balsa.base.platform..",
+                                "io.balsa.base.text..",
                                 "io.balsa.tls..",
-                                "io.balsa.logging..")))
+                                "io.balsa.base.logging..")))
                         .and(not(equivalentTo(Utf8.class))))
-                .check(CLASSES);
-        noClasses()
-                .that()
-                .resideInAPackage("io.balsa.api..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.balsa",
-                        "io.balsa.launch..",
-                        "io.balsa.server..",
-                        "io.balsa.cli..",
-                        "io.balsa.storage..",
-                        "io.balsa.transport..")
-                .check(CLASSES);
-    }
-
-    @Test
-    void serverDoesNotDependOnTheCommandLine() {
-        noClasses()
-                .that()
-                .resideInAPackage("io.balsa.server..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("io.balsa.cli..", "io.balsa.launch..")
                 .check(CLASSES);
     }
 
@@ -242,34 +251,30 @@ class TidyTest {
     void onlyEtcdListenerDependsOnTheEtcdPackage() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.balsa.etcd..")
+                .resideOutsideOfPackage("io.balsa.port.etcd..")
                 .and()
                 .haveNameNotMatching("io\\.balsa\\.server\\.EtcdListener(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.balsa.etcd..", "com.google.protobuf..")
+                .resideInAnyPackage("io.balsa.port.etcd..", "io.balsa.etcd.proto", "com.google.protobuf..")
                 .check(CLASSES);
         noClasses()
                 .that()
-                .resideInAPackage("io.balsa.etcd..")
+                .resideInAPackage("io.balsa.port.etcd..")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.balsa.api..",
-                        "io.balsa.http..",
-                        "io.balsa.storage..",
-                        "io.balsa.transport..",
-                        "io.balsa.cli..")
+                .resideInAPackage("io.balsa.port.http..")
                 .check(CLASSES);
     }
 
     @Test
     void thirdPartyLibrariesAreConfinedToTheirPackages() {
         onlyIn("io.balsa.storage..", "org.lmdbjava..");
-        onlyIn("io.balsa.metrics..", "io.micrometer..", "io.prometheus..");
+        onlyIn("io.balsa.report.metrics..", "io.micrometer..", "io.prometheus..");
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.balsa", "io.balsa.launch..", "io.balsa.cli..")
+                .resideOutsideOfPackages(
+                        "io.balsa", "io.balsa.cli..", "io.balsa.server.options", "io.balsa.base.arguments")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("picocli..")
@@ -277,13 +282,13 @@ class TidyTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        "io.balsa.launch..",
+                        "io.balsa.cli.launch",
                         "io.balsa.server..",
                         "io.balsa.client..",
-                        "io.balsa.http..",
-                        "io.balsa.admission",
-                        "io.balsa.etcd..",
-                        "io.balsa.transport..",
+                        "io.balsa.port.http.server..",
+                        "io.balsa.port.admission",
+                        "io.balsa.port.etcd..",
+                        "io.balsa.peer.transport..",
                         "io.balsa.tls..")
                 .and()
                 .doNotHaveSimpleName("VertxInternals")
@@ -340,8 +345,7 @@ class TidyTest {
     @Test
     void serverCodeNeverPrintsOrSleeps() throws IOException {
         Pattern banned = Pattern.compile("printStackTrace|Thread\\.sleep|System\\.out\\.print");
-        assertThat(linesThatMatch(
-                        banned, "raft", "kv", "node", "journal", "storage", "transport", "http", "metrics", "tls"))
+        assertThat(linesThatMatch(banned, "raft", "kv", "node", "report", "storage", "peer", "port/http/server", "tls"))
                 .isEmpty();
     }
 
@@ -443,7 +447,8 @@ class TidyTest {
 
     private static List<Path> sources() throws IOException {
         List<Path> found = new ArrayList<>();
-        for (Path root : List.of(Path.of("src/main/java"), Path.of("../kv-client/src/main/java"))) {
+        for (Path root : List.of(
+                Path.of("src/main/java"), Path.of("cli/src/main/java"), Path.of("../kv-client/src/main/java"))) {
             try (Stream<Path> tree = Files.walk(root)) {
                 tree.filter(file -> file.toString().endsWith(".java")).forEach(found::add);
             }

@@ -72,10 +72,12 @@ final class AdviceCoverageTest {
 
     private static List<Path> sources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (CREATES_FINDINGS.matcher(Files.readString(file)).find()) {
-                    sources.add(file);
+        for (String root : List.of("src/main/java", "cli/src/main/java")) {
+            try (Stream<Path> files = Files.walk(Path.of(root))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    if (CREATES_FINDINGS.matcher(Files.readString(file)).find()) {
+                        sources.add(file);
+                    }
                 }
             }
         }

@@ -28,18 +28,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The production code with one planted bug, compiled in memory and loaded by a separate class loader. */
 final class Mutant {
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src/main/java/io/balsa"), Path.of("../kv-client/src/main/java/io/balsa"));
+    private static final List<Path> SOURCES = List.of(
+            Path.of("src/main/java/io/balsa"),
+            Path.of("cli/src/main/java/io/balsa"),
+            Path.of("../kv-client/src/main/java/io/balsa"));
 
     /** The packages that simulations and scripts need reloaded. For JUnit tests, all of Balsa is reloaded. */
     private static final List<String> RELOADED_PACKAGES = List.of(
             "io.balsa.raft.",
             "io.balsa.node.",
-            "io.balsa.snapshot.",
-            "io.balsa.journal.",
-            "io.balsa.handover.",
+            "io.balsa.storage.snapshot.",
+            "io.balsa.report.elections.",
+            "io.balsa.server.handover.",
             "io.balsa.kv.",
-            "io.balsa.watch.",
+            "io.balsa.port.watch.",
             "io.balsa.linearizability.",
             "io.balsa.sim.");
 

@@ -407,7 +407,9 @@ final class ClusterScriptTest {
     @Tag("extended")
     void aFailedBuildShowsMavensOutputWithoutEscapeCodes() throws Exception {
         says(BUILD, "the build failed", cluster(fakeMaven("exit 1"), "up"));
-        assertThat(err).contains("[INFO] -B -Dquick -pl kv-server -am package").doesNotContain("\033");
+        assertThat(err)
+                .contains("[INFO] -B -Dquick -pl kv-server/cli -am package")
+                .doesNotContain("\033");
     }
 
     /** Moves the jar away and returns an environment whose {@code mvn} prints typical output, then runs the command. */

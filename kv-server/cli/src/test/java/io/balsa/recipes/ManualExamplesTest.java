@@ -33,7 +33,7 @@ final class ManualExamplesTest {
     @Test
     void documentationShowsTheTestedCode() throws IOException {
         List<MatchResult> examples = Pattern.compile("(?s)// Example in ([^\n]+)(.*?)// End")
-                .matcher(Files.readString(Path.of("src/test/java/io/balsa/recipes/ManualExamples.java")))
+                .matcher(Files.readString(Path.of("cli/src/test/java/io/balsa/recipes/ManualExamples.java")))
                 .results()
                 .toList();
         assertThat(examples).isNotEmpty();

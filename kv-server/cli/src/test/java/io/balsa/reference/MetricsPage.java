@@ -2,15 +2,15 @@ package io.balsa.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.node.DiskUsage;
+import io.balsa.node.NodeStatus;
+import io.balsa.raft.Membership;
+import io.balsa.raft.NodeId;
 import io.balsa.report.health.Location;
 import io.balsa.report.health.Vitals;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.report.metrics.StoreSizes;
 import io.balsa.report.metrics.TransportTotals;
-import io.balsa.node.DiskUsage;
-import io.balsa.node.NodeStatus;
-import io.balsa.raft.Membership;
-import io.balsa.raft.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ final class MetricsPage {
 
     /** Many meters are registered on first use, so a new one could otherwise be missed. */
     private static void assertComplete(Set<String> scraped) throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/balsa/metrics"))) {
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java/io/balsa/report/metrics"))) {
             for (Path file :
                     files.filter(path -> path.toString().endsWith(".java")).toList()) {
                 NAME_IN_SOURCE

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the pages in {@code docs/reference} match the code; {@code -Drewrite} regenerates them. */
 class ReferencePagesTest {
-    private static final String REGENERATE = "mvn -B -pl kv-server -am test -Dtest=ReferencePagesTest -Drewrite";
+    private static final String REGENERATE = "mvn -B -pl kv-server/cli -am test -Dtest=ReferencePagesTest -Drewrite";
 
     @Test
     void errorsPageIsUpToDate() throws Exception {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * created on first use, and recreated when the class path's contents or the JDK change.
  */
 final class ClassArchive {
-    private static final Path CLASSES = Path.of("target/classes").toAbsolutePath();
+    private static final Path CLASSES = Path.of("cli/target/classes").toAbsolutePath();
     private static final Path DIRECTORY = Path.of("target/class-archive").toAbsolutePath();
     private static final Path ARCHIVE = DIRECTORY.resolve("server.jsa");
 

@@ -6,13 +6,16 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 
 /** The jar declares the server's libraries where scanners look for them. */
 class LicensesIT {
-    private static final String OMITTED = "logback-classic";
+    private static final Predicate<String> OMITTED =
+            Pattern.compile("logback-classic|java-diff-utils|balsa-cli").asPredicate();
 
     @Test
     void jarHasTheServersNoticeLicensesAndMavenMetadata() throws Exception {
@@ -25,13 +28,13 @@ class LicensesIT {
                 ZipFile server = new ZipFile(System.getProperty("server.jar"))) {
             assertThat(legalFiles(embedded))
                     .containsAll(bundled(legalFiles(server)))
-                    .noneMatch(name -> name.contains(OMITTED));
+                    .noneMatch(OMITTED);
             assertThat(notice(embedded)).isEqualTo(bundled(notice(server)));
         }
     }
 
     private static List<String> bundled(List<String> lines) {
-        return lines.stream().filter(line -> !line.contains(OMITTED)).toList();
+        return lines.stream().filter(OMITTED.negate()).toList();
     }
 
     private static List<String> legalFiles(ZipFile jar) {
@@ -44,6 +47,9 @@ class LicensesIT {
 
     private static List<String> notice(ZipFile jar) throws IOException {
         byte[] bytes = jar.getInputStream(jar.getEntry("META-INF/NOTICE")).readAllBytes();
-        return new String(bytes, StandardCharsets.UTF_8).lines().toList();
+        return new String(bytes, StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> !line.isEmpty())
+                .toList();
     }
 }
