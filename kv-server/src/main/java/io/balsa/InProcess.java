@@ -1,11 +1,11 @@
 package io.balsa;
 
-import io.balsa.server.options.ServerOptions;
-import io.balsa.server.ServerRunner;
 import io.balsa.base.logging.LogQueue;
 import io.balsa.server.Host;
 import io.balsa.server.NativeHeap;
+import io.balsa.server.ServerRunner;
 import io.balsa.server.config.ServerConfig;
+import io.balsa.server.options.ServerOptions;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

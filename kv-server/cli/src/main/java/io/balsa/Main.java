@@ -1,17 +1,17 @@
 package io.balsa;
 
-import io.balsa.cli.Balsa;
-import io.balsa.cli.settings.Settings;
 import io.balsa.base.arguments.Arguments;
-import io.balsa.cli.support.StandardOutput;
+import io.balsa.base.logging.Logging;
+import io.balsa.base.platform.ChildProcesses;
+import io.balsa.cli.Balsa;
 import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.cli.launch.FastStartup;
 import io.balsa.cli.launch.RecoverCommand;
 import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.cli.launch.ServerCommand;
 import io.balsa.cli.launch.ShrinkCommand;
-import io.balsa.base.logging.Logging;
-import io.balsa.base.platform.ChildProcesses;
+import io.balsa.cli.settings.Settings;
+import io.balsa.cli.support.StandardOutput;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

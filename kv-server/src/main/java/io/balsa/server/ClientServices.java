@@ -1,14 +1,14 @@
 package io.balsa.server;
 
+import io.balsa.node.LeaderTransfer;
+import io.balsa.node.Node;
 import io.balsa.port.admission.Budgets;
 import io.balsa.port.admission.ProtectedMode;
 import io.balsa.port.http.support.ClusterView;
-import io.balsa.storage.backup.Backups;
+import io.balsa.port.watch.Watches;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.report.metrics.StoreView;
-import io.balsa.node.LeaderTransfer;
-import io.balsa.node.Node;
-import io.balsa.port.watch.Watches;
+import io.balsa.storage.backup.Backups;
 import java.util.function.LongSupplier;
 
 /**

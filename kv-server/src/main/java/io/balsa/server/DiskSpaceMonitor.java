@@ -1,9 +1,9 @@
 package io.balsa.server;
 
+import io.balsa.base.platform.Daemons;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.SpaceStatus;
 import io.balsa.node.StorageException;
-import io.balsa.base.platform.Daemons;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.DiskSpace;
 import java.util.concurrent.Executors;

@@ -1,16 +1,16 @@
 package io.balsa.server;
 
-import io.balsa.report.audit.AuditLog;
+import io.balsa.base.logging.ServerLog;
+import io.balsa.peer.transport.TcpTransport;
 import io.balsa.port.etcd.Backend;
 import io.balsa.port.etcd.EtcdPort;
 import io.balsa.port.etcd.cluster.MemberUrls;
-import io.balsa.base.logging.ServerLog;
 import io.balsa.raft.NodeId;
+import io.balsa.report.audit.AuditLog;
 import io.balsa.server.cluster.TransportRemoteServers;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.tls.TlsPort;
-import io.balsa.peer.transport.TcpTransport;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.HostAndPort;

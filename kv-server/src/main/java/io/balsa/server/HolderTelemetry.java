@@ -1,14 +1,14 @@
 package io.balsa.server;
 
-import io.balsa.report.audit.AuditEntry;
+import io.balsa.base.logging.QuietLog;
+import io.balsa.base.logging.ServerLog;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.kv.HolderListener;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseEnd;
 import io.balsa.kv.ReleaseReason;
+import io.balsa.report.audit.AuditEntry;
 import io.balsa.report.locks.LockHistory;
-import io.balsa.base.logging.QuietLog;
-import io.balsa.base.logging.ServerLog;
 import io.balsa.report.metrics.Metrics;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

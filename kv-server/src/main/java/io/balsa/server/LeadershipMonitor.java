@@ -2,12 +2,12 @@ package io.balsa.server;
 
 import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.report.health.SpeedMeter;
 import io.balsa.report.elections.Election;
 import io.balsa.report.elections.ElectionJournal;
 import io.balsa.report.elections.ElectionSummary;
 import io.balsa.report.elections.PauseDetector;
 import io.balsa.report.elections.PauseHistory;
+import io.balsa.report.health.SpeedMeter;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.LmdbJournal;

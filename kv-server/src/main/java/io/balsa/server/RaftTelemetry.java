@@ -1,9 +1,5 @@
 package io.balsa.server;
 
-import io.balsa.report.health.SpeedMeter;
-import io.balsa.report.elections.ElectionJournal;
-import io.balsa.report.elections.PauseHistory;
-import io.balsa.report.metrics.Metrics;
 import io.balsa.node.Consistency;
 import io.balsa.node.Observer;
 import io.balsa.node.Refusal;
@@ -15,6 +11,10 @@ import io.balsa.raft.NodeId;
 import io.balsa.raft.SnapshotTransferId;
 import io.balsa.raft.Transition;
 import io.balsa.raft.Vote;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.elections.PauseHistory;
+import io.balsa.report.health.SpeedMeter;
+import io.balsa.report.metrics.Metrics;
 import io.balsa.storage.state.SnapshotObserver;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.balsa.server;
 
-import io.balsa.storage.backup.Backups;
 import io.balsa.storage.Store;
+import io.balsa.storage.backup.Backups;
 import io.balsa.storage.state.LmdbSnapshots;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

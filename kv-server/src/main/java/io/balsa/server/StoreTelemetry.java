@@ -2,9 +2,9 @@ package io.balsa.server;
 
 import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.report.metrics.Metrics;
 import io.balsa.node.StorageException;
 import io.balsa.raft.NodeId;
+import io.balsa.report.metrics.Metrics;
 import io.balsa.storage.Scrub;
 import io.balsa.storage.StoreObserver;
 import org.slf4j.Logger;

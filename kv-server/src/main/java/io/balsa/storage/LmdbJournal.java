@@ -1,11 +1,11 @@
 package io.balsa.storage;
 
+import io.balsa.base.platform.Daemons;
+import io.balsa.base.platform.Platform;
+import io.balsa.node.StorageException;
 import io.balsa.report.elections.Election;
 import io.balsa.report.elections.ElectionCodec;
 import io.balsa.report.elections.ElectionJournal;
-import io.balsa.node.StorageException;
-import io.balsa.base.platform.Daemons;
-import io.balsa.base.platform.Platform;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.lmdb.Corruption;
 import io.balsa.storage.lmdb.Environments;

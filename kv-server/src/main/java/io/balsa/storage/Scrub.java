@@ -1,9 +1,9 @@
 package io.balsa.storage;
 
-import io.balsa.report.elections.ElectionCodec;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
+import io.balsa.report.elections.ElectionCodec;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.lmdb.Corruption;

@@ -1,9 +1,9 @@
 package io.balsa.storage;
 
-import io.balsa.node.StorageException;
 import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.base.platform.Platform;
 import io.balsa.base.platform.Renames;
+import io.balsa.node.StorageException;
 import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.IncompleteMarker;

@@ -1,16 +1,15 @@
 package io.balsa.storage;
 
+import io.balsa.base.platform.Platform;
 import io.balsa.kv.State;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Storage;
 import io.balsa.node.StorageException;
 import io.balsa.node.VoterRecorder;
-import io.balsa.base.platform.Platform;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
-import io.balsa.storage.snapshot.SnapshotDecoder;
 import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.IdentityVoterRecorder;
@@ -21,6 +20,7 @@ import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.lmdb.FileBlocks;
 import io.balsa.storage.log.LmdbLog;
 import io.balsa.storage.log.TailFile;
+import io.balsa.storage.snapshot.SnapshotDecoder;
 import io.balsa.storage.state.BufferedState;
 import io.balsa.storage.state.LmdbSnapshots;
 import io.balsa.storage.state.SnapshotObserver;

@@ -1,7 +1,7 @@
 package io.balsa.storage;
 
-import io.balsa.node.CorruptStoreException;
 import io.balsa.base.platform.DirectoryEntries;
+import io.balsa.node.CorruptStoreException;
 import io.balsa.raft.EntryId;
 import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DamageRules.LogRange;

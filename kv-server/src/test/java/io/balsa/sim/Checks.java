@@ -1,12 +1,12 @@
 package io.balsa.sim;
 
-import io.balsa.report.elections.Election;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.Transition;
+import io.balsa.report.elections.Election;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

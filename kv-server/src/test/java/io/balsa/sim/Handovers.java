@@ -2,13 +2,13 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.require;
 
-import io.balsa.server.handover.HandoverPolicy;
-import io.balsa.report.health.Speed;
-import io.balsa.report.elections.Handover;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.Precondition;
 import io.balsa.raft.NodeId;
+import io.balsa.report.elections.Handover;
+import io.balsa.report.health.Speed;
+import io.balsa.server.handover.HandoverPolicy;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
 import java.util.List;

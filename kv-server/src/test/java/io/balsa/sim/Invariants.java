@@ -3,7 +3,6 @@ package io.balsa.sim;
 import static io.balsa.raft.RaftInternals.entryAt;
 import static io.balsa.sim.SimulationFailure.require;
 
-import io.balsa.report.elections.Election;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
@@ -14,6 +13,7 @@ import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Raft;
 import io.balsa.raft.Transition;
+import io.balsa.report.elections.Election;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

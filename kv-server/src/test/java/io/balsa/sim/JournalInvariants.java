@@ -2,11 +2,11 @@ package io.balsa.sim;
 
 import static io.balsa.sim.SimulationFailure.require;
 
-import io.balsa.report.elections.Election;
-import io.balsa.report.elections.ElectionJournal;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
+import io.balsa.report.elections.Election;
+import io.balsa.report.elections.ElectionJournal;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.balsa.sim;
 
-import io.balsa.report.elections.ElectionJournal;
 import io.balsa.node.Observer;
 import io.balsa.raft.Divergence;
 import io.balsa.raft.Transition;
 import io.balsa.raft.Vote;
+import io.balsa.report.elections.ElectionJournal;
 
 /** Forwards the events of a server's Raft loop to its election journal and the simulation's checks. */
 final class SimulatedObserver implements Observer {

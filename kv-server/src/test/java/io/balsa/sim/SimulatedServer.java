@@ -1,9 +1,5 @@
 package io.balsa.sim;
 
-import io.balsa.report.health.SpeedMeter;
-import io.balsa.report.elections.Election;
-import io.balsa.report.elections.ElectionJournal;
-import io.balsa.report.elections.PauseHistory;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.machine.Reference;
@@ -24,6 +20,10 @@ import io.balsa.raft.MembershipCodec;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Raft;
 import io.balsa.raft.ReadLeaseConfig;
+import io.balsa.report.elections.Election;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.elections.PauseHistory;
+import io.balsa.report.health.SpeedMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

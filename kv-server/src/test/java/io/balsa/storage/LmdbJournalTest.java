@@ -2,10 +2,10 @@ package io.balsa.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.report.elections.Election;
-import io.balsa.report.elections.ElectionJournal;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
+import io.balsa.report.elections.Election;
+import io.balsa.report.elections.ElectionJournal;
 import io.balsa.storage.datadir.DataDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;

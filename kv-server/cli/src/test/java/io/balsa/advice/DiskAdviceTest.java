@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.advice.Operator.ReportedFinding;
-import io.balsa.client.BalsaClient;
 import io.balsa.base.json.JsonObject;
+import io.balsa.client.BalsaClient;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.SmallDisk;
 import java.io.IOException;

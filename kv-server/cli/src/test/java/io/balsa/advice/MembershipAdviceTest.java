@@ -9,9 +9,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.advice.Operator.PrintedCommand;
 import io.balsa.advice.Operator.ReportedFinding;
-import io.balsa.report.health.Finding;
 import io.balsa.process.Ports;
 import io.balsa.process.SlowDisk;
+import io.balsa.report.health.Finding;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.ServerProcess;

@@ -3,13 +3,13 @@ package io.balsa.advice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.cli.Balsa;
-import io.balsa.report.health.Finding;
 import io.balsa.base.json.JsonObject;
+import io.balsa.cli.Balsa;
 import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.cli.launch.RecoverCommand;
 import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.cli.launch.ShrinkCommand;
+import io.balsa.report.health.Finding;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

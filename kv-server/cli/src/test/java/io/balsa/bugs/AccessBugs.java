@@ -68,6 +68,9 @@ final class AccessBugs {
                                 "a watch continues after its permission is revoked",
                                 "74",
                                 "port.http.auth.AccessContractTest.watchClosesWhenItsPermissionIsRevoked")
-                        .by("port/watch/WatchLoop.java", "closeIfDenied(watch, access);\n", "access.isAuthEnabled();\n"));
+                        .by(
+                                "port/watch/WatchLoop.java",
+                                "closeIfDenied(watch, access);\n",
+                                "access.isAuthEnabled();\n"));
     }
 }

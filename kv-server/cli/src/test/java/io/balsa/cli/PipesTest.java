@@ -3,8 +3,8 @@ package io.balsa.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.cli.support.StandardOutput;
 import io.balsa.cli.launch.RestoreCommand;
+import io.balsa.cli.support.StandardOutput;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.NamedPipe;
 import java.io.ByteArrayInputStream;

@@ -3,8 +3,8 @@ package io.balsa.endurance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.cli.Balsa;
 import io.balsa.base.json.JsonObject;
+import io.balsa.cli.Balsa;
 import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.cli.launch.ShrinkCommand;
 import io.balsa.testkit.KvHttp;

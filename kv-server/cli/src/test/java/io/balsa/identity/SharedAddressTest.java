@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.balsa.cli.Balsa;
+import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
-import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.testkit.HttpProxy;
 import io.balsa.testkit.LocalNode;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.storage.backup.BackupReader;
 import io.balsa.cli.Balsa;
+import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Lease;
 import io.balsa.client.ListQuery;
-import io.balsa.cli.launch.RestoreCommand;
+import io.balsa.storage.backup.BackupReader;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.ServerProcess;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.client.BalsaClient;
 import io.balsa.base.json.JsonObject;
+import io.balsa.client.BalsaClient;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,11 +3,11 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
 import io.balsa.client.CallOption;
 import io.balsa.report.health.ClusterHealth;
-import io.balsa.base.json.JsonObject;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import io.balsa.port.http.RawConnection;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Held;
+import io.balsa.port.http.RawConnection;
 import io.balsa.proxies.ProxyProcess.Setup;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.balsa.reference;
 
-import io.balsa.server.options.ServerOptions;
 import io.balsa.Main;
 import io.balsa.cli.settings.Settings;
+import io.balsa.server.options.ServerOptions;
 import java.util.Comparator;
 import java.util.stream.Collectors;
 import picocli.CommandLine;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.port.http.RawConnection;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Lease;
 import io.balsa.client.NotAppliedException;
+import io.balsa.port.http.RawConnection;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.http.RawConnection;
 import io.balsa.port.etcd.EtcdClient;
 import io.balsa.port.etcd.rpc.Methods;
+import io.balsa.port.http.RawConnection;
 import io.balsa.process.Ports;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;

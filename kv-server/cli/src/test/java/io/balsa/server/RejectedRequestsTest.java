@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.kv.machine.StateHash;
+import io.balsa.peer.transport.InvalidPeerTraffic;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.testkit.LocalNode;
-import io.balsa.peer.transport.InvalidPeerTraffic;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.balsa.peer.transport;
 
 import io.balsa.base.logging.QuietLog;
-import io.balsa.node.SpaceStatus;
 import io.balsa.base.platform.VertxInternals;
+import io.balsa.node.SpaceStatus;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Vertx;

@@ -1,7 +1,7 @@
 package io.balsa.peer.transport;
 
-import io.balsa.node.PeerLink;
 import io.balsa.base.platform.VertxInternals;
+import io.balsa.node.PeerLink;
 import io.netty.channel.EventLoop;
 import io.vertx.core.net.NetSocket;
 import java.nio.BufferUnderflowException;

@@ -1,7 +1,7 @@
 package io.balsa.peer.transport;
 
-import io.balsa.client.internal.net.HostResolver;
 import io.balsa.base.platform.Daemons;
+import io.balsa.client.internal.net.HostResolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;

@@ -1,12 +1,12 @@
 package io.balsa.peer.transport;
 
-import io.balsa.kv.CommandVersions;
 import io.balsa.base.logging.QuietLog;
 import io.balsa.base.logging.SocketFailure;
+import io.balsa.base.platform.VertxInternals;
+import io.balsa.kv.CommandVersions;
 import io.balsa.node.PeerLink;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.Transport;
-import io.balsa.base.platform.VertxInternals;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;

@@ -1,11 +1,11 @@
 package io.balsa.port.etcd;
 
-import io.balsa.storage.backup.Backups;
-import io.balsa.port.etcd.cluster.MemberUrls;
-import io.balsa.report.metrics.StoreView;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
+import io.balsa.port.etcd.cluster.MemberUrls;
 import io.balsa.port.watch.Watches;
+import io.balsa.report.metrics.StoreView;
+import io.balsa.storage.backup.Backups;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

@@ -1,8 +1,8 @@
 package io.balsa.port.etcd;
 
+import io.balsa.node.Node;
 import io.balsa.port.admission.Budgets;
 import io.balsa.port.admission.ProtectedMode;
-import io.balsa.report.audit.AuditLog;
 import io.balsa.port.etcd.auth.AuthService;
 import io.balsa.port.etcd.auth.Passwords;
 import io.balsa.port.etcd.auth.RoleService;
@@ -28,10 +28,10 @@ import io.balsa.port.etcd.support.NodeState;
 import io.balsa.port.etcd.support.Sessions;
 import io.balsa.port.etcd.support.StoreSetup;
 import io.balsa.port.etcd.watch.WatchService;
-import io.balsa.report.metrics.Metrics;
-import io.balsa.node.Node;
-import io.balsa.tls.TlsPort;
 import io.balsa.port.watch.WatchLoop;
+import io.balsa.report.audit.AuditLog;
+import io.balsa.report.metrics.Metrics;
+import io.balsa.tls.TlsPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.HostAndPort;

@@ -1,8 +1,8 @@
 package io.balsa.report.elections;
 
-import io.balsa.report.elections.Election.Trigger;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.Vote;
+import io.balsa.report.elections.Election.Trigger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.balsa.report.health;
 
-import io.balsa.report.health.ClusterHealth.MemberState;
 import io.balsa.base.json.JsonObject;
+import io.balsa.report.health.ClusterHealth.MemberState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,10 +1,10 @@
 package io.balsa.report.health;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.report.health.ClusterHealth.MemberState;
 import io.balsa.report.health.ClusterHealth.Verdict;
 import io.balsa.report.health.Observations.Member;
 import io.balsa.report.health.Observations.Report;
-import io.balsa.base.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

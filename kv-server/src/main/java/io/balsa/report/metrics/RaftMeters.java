@@ -1,8 +1,8 @@
 package io.balsa.report.metrics;
 
+import io.balsa.node.NodeStatus;
 import io.balsa.report.health.Location;
 import io.balsa.report.health.Vitals;
-import io.balsa.node.NodeStatus;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

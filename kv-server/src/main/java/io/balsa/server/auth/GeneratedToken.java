@@ -1,8 +1,8 @@
 package io.balsa.server.auth;
 
-import io.balsa.port.admission.auth.Tokens;
-import io.balsa.kv.Credential;
 import io.balsa.base.platform.AtomicFile;
+import io.balsa.kv.Credential;
+import io.balsa.port.admission.auth.Tokens;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,8 +2,6 @@ package io.balsa.server.auth;
 
 import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.port.admission.auth.Tokens;
-import io.balsa.report.audit.AuditEntry;
 import io.balsa.client.internal.support.TextFile;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
@@ -19,6 +17,8 @@ import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
+import io.balsa.port.admission.auth.Tokens;
+import io.balsa.report.audit.AuditEntry;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.tls.PrivateFile;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.balsa.server.auth;
 
-import io.balsa.port.admission.auth.Tokens;
-import io.balsa.report.audit.AuditEntry;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
@@ -10,6 +8,8 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Node;
 import io.balsa.node.WriteResult;
+import io.balsa.port.admission.auth.Tokens;
+import io.balsa.report.audit.AuditEntry;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

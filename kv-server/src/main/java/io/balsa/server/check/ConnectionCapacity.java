@@ -1,8 +1,8 @@
 package io.balsa.server.check;
 
 import io.balsa.port.admission.ClientLimits;
-import io.balsa.report.health.OpenFileLimit;
 import io.balsa.port.http.server.HttpConfig;
+import io.balsa.report.health.OpenFileLimit;
 import io.balsa.server.config.ServerConfig;
 
 /**

@@ -1,9 +1,9 @@
 package io.balsa.server.cluster;
 
+import io.balsa.peer.transport.PeerInfo;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
-import io.balsa.peer.transport.PeerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.balsa.server.cluster;
 
+import io.balsa.peer.transport.PeerInfo;
 import io.balsa.report.health.Finding;
 import io.balsa.report.health.HealthCheck;
 import io.balsa.storage.datadir.DataDirectory;
-import io.balsa.peer.transport.PeerInfo;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

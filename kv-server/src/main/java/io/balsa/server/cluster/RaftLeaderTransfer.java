@@ -1,10 +1,10 @@
 package io.balsa.server.cluster;
 
-import io.balsa.peer.forward.ForwardingNode;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.loop.RaftThread;
+import io.balsa.peer.forward.ForwardingNode;
 import io.balsa.raft.NodeId;
 import io.vertx.core.Vertx;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.balsa.server.cluster;
 
 import io.balsa.node.NodeStatus;
-import io.balsa.raft.NodeId;
 import io.balsa.peer.transport.PeerInfo;
+import io.balsa.raft.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package io.balsa.server.cluster;
 
+import io.balsa.peer.transport.TcpTransport;
 import io.balsa.port.http.cluster.ElectionJournals;
+import io.balsa.raft.NodeId;
 import io.balsa.report.elections.Election;
 import io.balsa.report.elections.ElectionCodec;
 import io.balsa.report.elections.ElectionJournal;
 import io.balsa.report.elections.JournalQuery;
-import io.balsa.raft.NodeId;
-import io.balsa.peer.transport.TcpTransport;
 import java.util.List;
 import java.util.function.Consumer;
 

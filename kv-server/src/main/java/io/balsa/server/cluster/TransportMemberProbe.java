@@ -1,9 +1,9 @@
 package io.balsa.server.cluster;
 
-import io.balsa.port.http.cluster.MemberProbe;
-import io.balsa.raft.NodeId;
 import io.balsa.peer.transport.PeerInfo;
 import io.balsa.peer.transport.TcpTransport;
+import io.balsa.port.http.cluster.MemberProbe;
+import io.balsa.raft.NodeId;
 import io.vertx.core.net.HostAndPort;
 import java.util.function.Consumer;
 

@@ -1,15 +1,15 @@
 package io.balsa.server.cluster;
 
-import io.balsa.port.http.Api;
-import io.balsa.port.http.cluster.DuplicatesJson;
-import io.balsa.port.http.cluster.RemoteServers;
-import io.balsa.report.health.Observations;
-import io.balsa.report.elections.ElectionJournal;
 import io.balsa.base.json.JsonObject;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
-import io.balsa.raft.NodeId;
 import io.balsa.peer.transport.TcpTransport;
+import io.balsa.port.http.Api;
+import io.balsa.port.http.cluster.DuplicatesJson;
+import io.balsa.port.http.cluster.RemoteServers;
+import io.balsa.raft.NodeId;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.health.Observations;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

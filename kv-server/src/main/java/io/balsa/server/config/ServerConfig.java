@@ -1,10 +1,10 @@
 package io.balsa.server.config;
 
-import io.balsa.port.admission.ClientLimits;
-import io.balsa.report.health.Location;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
+import io.balsa.port.admission.ClientLimits;
 import io.balsa.raft.NodeId;
+import io.balsa.report.health.Location;
 import io.balsa.storage.Store;
 import io.balsa.tls.TlsConfig;
 import io.vertx.core.net.HostAndPort;

@@ -1,10 +1,10 @@
 package io.balsa.server.handover;
 
-import io.balsa.report.health.Speed;
-import io.balsa.report.health.SpeedMeter;
-import io.balsa.report.elections.Handover;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.NodeId;
+import io.balsa.report.elections.Handover;
+import io.balsa.report.health.Speed;
+import io.balsa.report.health.SpeedMeter;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

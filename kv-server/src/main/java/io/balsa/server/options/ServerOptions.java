@@ -3,12 +3,12 @@ package io.balsa.server.options;
 import static io.balsa.base.arguments.OptionRange.within;
 
 import io.balsa.base.arguments.Arguments;
-import io.balsa.report.health.Location;
 import io.balsa.base.logging.Logging;
+import io.balsa.base.platform.Platform;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
-import io.balsa.base.platform.Platform;
 import io.balsa.raft.NodeId;
+import io.balsa.report.health.Location;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.DiskSpace;
 import io.balsa.storage.Store;

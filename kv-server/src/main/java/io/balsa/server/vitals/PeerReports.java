@@ -1,12 +1,12 @@
 package io.balsa.server.vitals;
 
-import io.balsa.server.handover.HandoverPolicy;
-import io.balsa.report.health.Speed;
 import io.balsa.base.json.JsonObject;
 import io.balsa.node.NodeStatus;
-import io.balsa.raft.NodeId;
-import io.balsa.server.cluster.TransportRemoteServers;
 import io.balsa.peer.transport.TcpTransport;
+import io.balsa.raft.NodeId;
+import io.balsa.report.health.Speed;
+import io.balsa.server.cluster.TransportRemoteServers;
+import io.balsa.server.handover.HandoverPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.balsa.server.vitals;
 
 import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.port.http.server.RaftSlots;
 import io.balsa.node.StallGuard;
-import io.balsa.raft.NodeId;
 import io.balsa.peer.transport.StallNotices;
+import io.balsa.port.http.server.RaftSlots;
+import io.balsa.raft.NodeId;
 import io.vertx.core.Vertx;
 
 /** Tells the log, the other servers and the clients on Raft's event loop about a stall. Owned by another event loop. */

@@ -2,17 +2,17 @@ package io.balsa.server.vitals;
 
 import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.server.handover.HandoverPolicy;
-import io.balsa.report.health.Speed;
-import io.balsa.report.health.SpeedMeter;
-import io.balsa.report.health.Vitals;
-import io.balsa.report.elections.ElectionJournal;
-import io.balsa.report.elections.Handover;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.StallGuard;
 import io.balsa.node.write.LeaseHold;
 import io.balsa.raft.NodeId;
+import io.balsa.report.elections.ElectionJournal;
+import io.balsa.report.elections.Handover;
+import io.balsa.report.health.Speed;
+import io.balsa.report.health.SpeedMeter;
+import io.balsa.report.health.Vitals;
+import io.balsa.server.handover.HandoverPolicy;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,11 +1,11 @@
 package io.balsa.storage.datadir;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.balsa.node.CorruptStoreException;
-import io.balsa.node.StorageException;
 import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.base.platform.NativeLibraries;
 import io.balsa.base.platform.Platform;
+import io.balsa.node.CorruptStoreException;
+import io.balsa.node.StorageException;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.balsa.storage.datadir;
 
+import io.balsa.base.platform.Daemons;
 import io.balsa.node.StorageException;
 import io.balsa.node.VoterRecorder;
-import io.balsa.base.platform.Daemons;
 import io.balsa.raft.Membership;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

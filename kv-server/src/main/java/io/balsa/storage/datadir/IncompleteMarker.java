@@ -1,7 +1,7 @@
 package io.balsa.storage.datadir;
 
-import io.balsa.node.StorageException;
 import io.balsa.base.platform.DirectoryEntries;
+import io.balsa.node.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

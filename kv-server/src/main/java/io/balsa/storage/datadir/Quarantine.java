@@ -1,8 +1,8 @@
 package io.balsa.storage.datadir;
 
-import io.balsa.node.StorageException;
 import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.base.platform.Renames;
+import io.balsa.node.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AtomicMoveNotSupportedException;

@@ -1,9 +1,9 @@
 package io.balsa.storage.lmdb;
 
-import io.balsa.node.StorageException;
 import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.base.platform.NativeLibraries;
 import io.balsa.base.platform.Platform;
+import io.balsa.node.StorageException;
 import io.balsa.storage.datadir.UnreadableFileException;
 import java.io.File;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.balsa.storage.log;
 
+import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
-import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.LogEntry;
 import io.balsa.storage.datadir.UnreadableFileException;

@@ -1,11 +1,11 @@
 package io.balsa.storage.state;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.balsa.base.platform.DirectoryEntries;
+import io.balsa.base.platform.Renames;
 import io.balsa.kv.State;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
-import io.balsa.base.platform.DirectoryEntries;
-import io.balsa.base.platform.Renames;
 import io.balsa.raft.Check;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.SnapshotTransferId;

@@ -1,8 +1,8 @@
 package io.balsa.storage.state;
 
-import io.balsa.node.StorageException;
 import io.balsa.base.platform.Daemons;
 import io.balsa.base.platform.Platform;
+import io.balsa.node.StorageException;
 import io.balsa.storage.lmdb.Environments;
 import io.balsa.storage.lmdb.FileBlocks;
 import io.balsa.storage.state.CheckpointWriter.Cleaning;

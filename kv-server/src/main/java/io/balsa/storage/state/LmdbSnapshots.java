@@ -1,8 +1,8 @@
 package io.balsa.storage.state;
 
+import io.balsa.base.platform.Daemons;
 import io.balsa.node.Snapshots;
 import io.balsa.node.StorageException;
-import io.balsa.base.platform.Daemons;
 import io.balsa.raft.Check;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Message;

@@ -2,8 +2,8 @@ package io.balsa.storage.state;
 
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
-import io.balsa.storage.snapshot.SnapshotEncoder;
 import io.balsa.storage.lmdb.Environments;
+import io.balsa.storage.snapshot.SnapshotEncoder;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;

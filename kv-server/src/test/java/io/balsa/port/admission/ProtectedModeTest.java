@@ -2,9 +2,9 @@ package io.balsa.port.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.client.internal.support.OneLine;
 import io.balsa.port.admission.ProtectedMode.Clients;
 import io.balsa.port.admission.ProtectedMode.Rejection;
-import io.balsa.client.internal.support.OneLine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

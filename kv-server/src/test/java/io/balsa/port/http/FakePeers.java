@@ -2,14 +2,14 @@ package io.balsa.port.http;
 
 import static io.balsa.port.http.TestServer.utf8;
 
-import io.balsa.port.http.cluster.RemoteServers;
-import io.balsa.peer.forward.ForwardingNode;
-import io.balsa.peer.forward.TestLink;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.node.PeerLink;
 import io.balsa.node.StallGuard;
 import io.balsa.node.Timeouts;
+import io.balsa.peer.forward.ForwardingNode;
+import io.balsa.peer.forward.TestLink;
+import io.balsa.port.http.cluster.RemoteServers;
 import io.balsa.raft.NodeId;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.ArrayList;

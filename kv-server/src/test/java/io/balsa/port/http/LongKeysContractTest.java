@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.node.Refusal;
 import io.balsa.port.admission.ClientLimits;
 import io.balsa.port.admission.PortLimits;
 import io.balsa.port.http.server.HttpConfig;
-import io.balsa.node.Refusal;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

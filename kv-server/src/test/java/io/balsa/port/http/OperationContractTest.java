@@ -4,11 +4,11 @@ import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.port.http.TestServer.Response;
-import io.balsa.port.http.cluster.MemberProbe;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Refusal;
+import io.balsa.port.http.TestServer.Response;
+import io.balsa.port.http.cluster.MemberProbe;
 import io.balsa.raft.Member;
 import io.balsa.raft.MembershipChange;
 import io.balsa.raft.NodeId;

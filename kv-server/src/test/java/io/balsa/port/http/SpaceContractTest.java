@@ -3,12 +3,12 @@ package io.balsa.port.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.port.http.TestServer.Response;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.SpaceGuard;
+import io.balsa.port.http.TestServer.Response;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -1,9 +1,9 @@
 package io.balsa.port.http;
 
 import io.balsa.port.http.cluster.ElectionJournals;
+import io.balsa.raft.NodeId;
 import io.balsa.report.elections.Election;
 import io.balsa.report.elections.JournalQuery;
-import io.balsa.raft.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

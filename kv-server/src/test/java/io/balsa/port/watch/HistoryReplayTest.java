@@ -2,7 +2,6 @@ package io.balsa.port.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.admission.auth.Tokens;
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.fuzz.Randomized;
 import io.balsa.kv.AccessCommand;
@@ -22,6 +21,7 @@ import io.balsa.node.Consistency;
 import io.balsa.node.DelegatingNode;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
+import io.balsa.port.admission.auth.Tokens;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

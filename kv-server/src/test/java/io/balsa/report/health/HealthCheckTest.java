@@ -2,9 +2,9 @@ package io.balsa.report.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.report.health.Observations.Member;
 import io.balsa.report.health.Observations.Report;
-import io.balsa.base.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

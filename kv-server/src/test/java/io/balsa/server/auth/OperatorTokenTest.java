@@ -3,7 +3,6 @@ package io.balsa.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.port.admission.auth.Tokens;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.AccessEdit;
 import io.balsa.kv.Command;
@@ -17,8 +16,9 @@ import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
-import io.balsa.server.config.ServerConfig;
+import io.balsa.port.admission.auth.Tokens;
 import io.balsa.port.watch.MachineNode;
+import io.balsa.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

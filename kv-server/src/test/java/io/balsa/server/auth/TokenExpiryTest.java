@@ -4,7 +4,6 @@ import static io.balsa.server.auth.SteadyClock.GRACE_MILLIS;
 import static io.balsa.server.auth.TokenExpiry.INTERVAL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.admission.auth.Tokens;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
@@ -12,6 +11,7 @@ import io.balsa.kv.Role;
 import io.balsa.kv.TokenDetails;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.Reference;
+import io.balsa.port.admission.auth.Tokens;
 import io.balsa.port.watch.MachineNode;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,11 +3,11 @@ package io.balsa.server.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.port.admission.ClientLimits;
-import io.balsa.report.health.Location;
 import io.balsa.node.Timeouts;
 import io.balsa.node.loop.Compaction;
+import io.balsa.port.admission.ClientLimits;
 import io.balsa.raft.NodeId;
+import io.balsa.report.health.Location;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.DiskSpace;

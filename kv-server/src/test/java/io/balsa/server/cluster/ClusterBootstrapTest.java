@@ -2,10 +2,10 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.peer.transport.PeerInfo;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
-import io.balsa.peer.transport.PeerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -2,10 +2,10 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.peer.transport.PeerInfo;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
-import io.balsa.peer.transport.PeerInfo;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package io.balsa.server.handover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.report.health.Speed;
-import io.balsa.report.elections.Handover;
 import io.balsa.node.NodeStatus;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
+import io.balsa.report.elections.Handover;
+import io.balsa.report.health.Speed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

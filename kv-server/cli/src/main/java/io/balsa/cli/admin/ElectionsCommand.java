@@ -1,5 +1,6 @@
 package io.balsa.cli.admin;
 
+import io.balsa.base.logging.ShellWords;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
@@ -8,7 +9,6 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ElectionInfo;
 import io.balsa.client.Elections;
 import io.balsa.client.NotAppliedException;
-import io.balsa.base.logging.ShellWords;
 import java.io.IOException;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;

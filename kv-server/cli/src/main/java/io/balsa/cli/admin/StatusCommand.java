@@ -1,6 +1,7 @@
 package io.balsa.cli.admin;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.base.json.JsonObject;
 import io.balsa.cli.cluster.HealthOutput;
 import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
@@ -11,7 +12,6 @@ import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.report.health.ClusterHealth;
 import io.balsa.report.health.ClusterHealth.MemberState;
-import io.balsa.base.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

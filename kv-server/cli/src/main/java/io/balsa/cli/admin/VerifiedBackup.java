@@ -1,8 +1,8 @@
 package io.balsa.cli.admin;
 
+import io.balsa.client.BalsaClient;
 import io.balsa.storage.backup.BackupHead;
 import io.balsa.storage.backup.BackupReader;
-import io.balsa.client.BalsaClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,12 +1,12 @@
 package io.balsa.cli.bench;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.balsa.base.arguments.OptionRange;
 import io.balsa.cli.load.LoadEngine;
 import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
-import io.balsa.base.arguments.OptionRange;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ClusterStatus;

@@ -1,10 +1,10 @@
 package io.balsa.cli.cert;
 
-import io.balsa.client.internal.pem.CertifiedKey;
-import io.balsa.client.internal.pem.PemFile;
 import io.balsa.base.platform.FileModes;
 import io.balsa.base.platform.Renames;
 import io.balsa.base.text.FileTarget;
+import io.balsa.client.internal.pem.CertifiedKey;
+import io.balsa.client.internal.pem.PemFile;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

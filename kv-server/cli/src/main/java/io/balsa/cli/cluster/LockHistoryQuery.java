@@ -1,10 +1,10 @@
 package io.balsa.cli.cluster;
 
+import io.balsa.base.json.JsonObject;
+import io.balsa.base.platform.Daemons;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.client.Consistency;
 import io.balsa.client.internal.protocol.RequestTarget;
-import io.balsa.base.json.JsonObject;
-import io.balsa.base.platform.Daemons;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

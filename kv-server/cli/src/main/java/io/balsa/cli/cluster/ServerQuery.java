@@ -1,5 +1,6 @@
 package io.balsa.cli.cluster;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.internal.call.SingleServerCalls;
@@ -7,7 +8,6 @@ import io.balsa.client.internal.net.HttpTransport.Reply;
 import io.balsa.client.internal.net.TransportException;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Problem;
-import io.balsa.base.json.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;

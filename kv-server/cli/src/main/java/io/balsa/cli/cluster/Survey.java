@@ -1,10 +1,10 @@
 package io.balsa.cli.cluster;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.report.health.ClusterHealth;
 import io.balsa.report.health.ClusterHealth.Verdict;
 import io.balsa.report.health.DirectResponses;
 import io.balsa.report.health.Finding;
-import io.balsa.base.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.balsa.cli.cluster;
 
+import io.balsa.base.json.JsonObject;
+import io.balsa.base.platform.Daemons;
 import io.balsa.cli.cluster.Survey.Server;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.report.health.ClusterHealth;
-import io.balsa.base.json.JsonObject;
-import io.balsa.base.platform.Daemons;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

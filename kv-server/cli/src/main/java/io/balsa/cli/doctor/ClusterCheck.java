@@ -1,12 +1,12 @@
 package io.balsa.cli.doctor;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Survey.Server;
 import io.balsa.report.health.Finding;
 import io.balsa.report.health.HealthCheck;
 import io.balsa.report.health.HelmRelease;
-import io.balsa.base.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package io.balsa.cli.doctor;
 
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.admin.BackupDirectory;
 import io.balsa.cli.cluster.Survey;
 import io.balsa.cli.cluster.Surveyor;
-import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;

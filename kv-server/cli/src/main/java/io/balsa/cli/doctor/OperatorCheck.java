@@ -1,7 +1,7 @@
 package io.balsa.cli.doctor;
 
-import io.balsa.cli.cluster.Response;
 import io.balsa.base.json.JsonObject;
+import io.balsa.cli.cluster.Response;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,8 +1,8 @@
 package io.balsa.cli.etcd;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.balsa.cli.support.Table;
 import io.balsa.base.json.JsonObject;
+import io.balsa.cli.support.Table;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.balsa.cli.history;
 
-import io.balsa.port.http.keys.KeyService;
 import io.balsa.cli.plan.Difference;
 import io.balsa.cli.plan.DifferencePrinter;
 import io.balsa.cli.plan.Differences;
@@ -24,6 +23,7 @@ import io.balsa.client.CallOption;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RevisionView;
 import io.balsa.client.UnknownOutcomeException;
+import io.balsa.port.http.keys.KeyService;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

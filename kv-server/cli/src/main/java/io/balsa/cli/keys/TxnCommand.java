@@ -2,6 +2,7 @@ package io.balsa.cli.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.FenceOptions;
@@ -11,7 +12,6 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Key;
 import io.balsa.client.internal.JsonTxn;
-import io.balsa.base.json.JsonObject;
 import io.balsa.kv.TxnOperation;
 import java.io.IOException;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.balsa.cli.keys;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import io.balsa.client.internal.support.TextFile;
 import io.balsa.base.json.InvalidJsonException;
-import io.balsa.port.http.txn.TxnParser;
+import io.balsa.client.internal.support.TextFile;
 import io.balsa.kv.Command;
+import io.balsa.port.http.txn.TxnParser;
 import java.io.IOException;
 
 /**

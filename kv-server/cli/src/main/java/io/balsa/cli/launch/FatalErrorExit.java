@@ -1,7 +1,5 @@
 package io.balsa.cli.launch;
 
-import io.balsa.server.ServerRunner;
-
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
@@ -9,6 +7,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import io.balsa.base.logging.LogQueue;
 import io.balsa.base.platform.Daemons;
 import io.balsa.base.platform.ProgramFiles;
+import io.balsa.server.ServerRunner;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.balsa.cli.launch;
 
-import io.balsa.storage.backup.BackupHead;
-import io.balsa.storage.backup.BackupReader;
 import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.StandardStreams;
@@ -12,9 +10,11 @@ import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.NodeId;
 import io.balsa.server.check.ServiceUserCheck;
-import io.balsa.storage.snapshot.SnapshotDecoder;
 import io.balsa.storage.Store;
+import io.balsa.storage.backup.BackupHead;
+import io.balsa.storage.backup.BackupReader;
 import io.balsa.storage.datadir.RestoreTarget;
+import io.balsa.storage.snapshot.SnapshotDecoder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;

@@ -1,21 +1,20 @@
 package io.balsa.cli.launch;
 
-import io.balsa.server.ServerRunner;
-import io.balsa.server.options.MemoryLimits;
-import io.balsa.server.options.ServerOptions;
-
-import io.balsa.cli.settings.Settings;
-import io.balsa.report.health.ControlGroup;
-import io.balsa.report.health.OpenFileLimit;
 import io.balsa.base.logging.LogQueue;
 import io.balsa.base.logging.Logging;
+import io.balsa.cli.settings.Settings;
+import io.balsa.peer.transport.PeerResolver;
+import io.balsa.report.health.ControlGroup;
+import io.balsa.report.health.OpenFileLimit;
 import io.balsa.server.Host;
+import io.balsa.server.ServerRunner;
 import io.balsa.server.check.ConnectionCapacity;
 import io.balsa.server.check.ServiceUserCheck;
 import io.balsa.server.check.StartupCheck;
 import io.balsa.server.check.StartupReport;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.peer.transport.PeerResolver;
+import io.balsa.server.options.MemoryLimits;
+import io.balsa.server.options.ServerOptions;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;

@@ -1,8 +1,7 @@
 package io.balsa.cli.launch;
 
-import io.balsa.server.ServerRunner;
-
 import io.balsa.base.logging.LogQueue;
+import io.balsa.server.ServerRunner;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

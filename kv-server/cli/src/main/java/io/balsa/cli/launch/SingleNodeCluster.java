@@ -1,11 +1,11 @@
 package io.balsa.cli.launch;
 
+import io.balsa.base.logging.ShellWords;
 import io.balsa.cli.plan.Values;
 import io.balsa.kv.Access;
 import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.machine.KvStateMachine;
-import io.balsa.base.logging.ShellWords;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
 import io.balsa.raft.LogEntry;

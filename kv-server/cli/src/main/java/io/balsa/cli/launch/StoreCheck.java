@@ -1,8 +1,8 @@
 package io.balsa.cli.launch;
 
-import io.balsa.report.health.Finding;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.report.health.Finding;
 import io.balsa.storage.StoreCopy;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.UnreadableFileException;

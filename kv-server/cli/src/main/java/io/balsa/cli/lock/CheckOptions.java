@@ -1,8 +1,8 @@
 package io.balsa.cli.lock;
 
+import io.balsa.base.platform.Platform;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.client.HealthCheck;
-import io.balsa.base.platform.Platform;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

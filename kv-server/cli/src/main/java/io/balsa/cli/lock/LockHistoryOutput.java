@@ -1,11 +1,11 @@
 package io.balsa.cli.lock;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.base.json.JsonObject;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.cli.support.Times;
-import io.balsa.base.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;

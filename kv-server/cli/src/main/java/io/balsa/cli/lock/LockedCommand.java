@@ -1,5 +1,7 @@
 package io.balsa.cli.lock;
 
+import io.balsa.base.platform.Platform;
+import io.balsa.base.platform.ProgramFiles;
 import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.supervisor.OverwriteExit;
 import io.balsa.cli.supervisor.Supervisor;
@@ -13,8 +15,6 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Held;
 import io.balsa.client.Holder;
-import io.balsa.base.platform.Platform;
-import io.balsa.base.platform.ProgramFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.balsa.cli.lock;
 
-import io.balsa.cli.lease.LeaseCommand;
-
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.base.json.JsonObject;
 import io.balsa.cli.cluster.LockHistoryQuery;
+import io.balsa.cli.lease.LeaseCommand;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
@@ -15,7 +15,6 @@ import io.balsa.client.Holder;
 import io.balsa.client.ListQuery;
 import io.balsa.client.LockInfo;
 import io.balsa.client.LockPage;
-import io.balsa.base.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

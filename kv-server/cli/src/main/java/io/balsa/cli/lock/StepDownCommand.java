@@ -1,7 +1,6 @@
 package io.balsa.cli.lock;
 
 import io.balsa.cli.lease.LeaseCommand;
-
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;

@@ -1,8 +1,8 @@
 package io.balsa.cli.supervisor;
 
+import io.balsa.base.logging.LogQueue;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaClient;
-import io.balsa.base.logging.LogQueue;
 import java.io.PrintWriter;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;

@@ -1,8 +1,8 @@
 package io.balsa.cli.supervisor;
 
-import io.balsa.cli.support.ExitCodes;
 import io.balsa.base.platform.Daemons;
 import io.balsa.base.platform.ProgramFiles;
+import io.balsa.cli.support.ExitCodes;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

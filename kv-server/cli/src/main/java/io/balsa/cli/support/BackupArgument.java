@@ -1,7 +1,6 @@
 package io.balsa.cli.support;
 
 import io.balsa.base.arguments.Arguments;
-
 import io.balsa.storage.backup.BackupReader;
 import java.io.IOException;
 import java.util.Objects;

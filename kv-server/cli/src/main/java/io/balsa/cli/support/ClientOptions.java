@@ -1,7 +1,7 @@
 package io.balsa.cli.support;
 
 import io.balsa.base.arguments.Arguments;
-
+import io.balsa.base.text.FileTarget;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientBuilder;
 import io.balsa.client.Consistency;
@@ -9,7 +9,6 @@ import io.balsa.client.internal.net.PlaintextPolicy;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.support.TextFile;
-import io.balsa.base.text.FileTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

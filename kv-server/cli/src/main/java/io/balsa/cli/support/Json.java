@@ -1,11 +1,11 @@
 package io.balsa.cli.support;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.base.json.JsonLine;
 import io.balsa.client.ClusterRight;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Role;
 import io.balsa.client.internal.support.Utf8;
-import io.balsa.base.json.JsonLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.balsa.cli.transfer;
 
-import io.balsa.storage.backup.BackupReader;
 import io.balsa.cli.plan.Values;
 import io.balsa.kv.Key;
 import io.balsa.kv.machine.StateRecords;
+import io.balsa.storage.backup.BackupReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

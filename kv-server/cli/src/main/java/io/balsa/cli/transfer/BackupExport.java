@@ -1,6 +1,5 @@
 package io.balsa.cli.transfer;
 
-import io.balsa.storage.backup.BackupReader;
 import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.Progress;
@@ -8,6 +7,7 @@ import io.balsa.cli.support.StandardStreams;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.machine.StateRecords;
+import io.balsa.storage.backup.BackupReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.balsa.cli.transfer;
 
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.etcd.Gateway;
-import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.client.internal.support.TextFile;

@@ -1,10 +1,10 @@
 package io.balsa.cli.transfer;
 
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.etcd.EtcdApi;
 import io.balsa.cli.plan.PlanWriter;
 import io.balsa.cli.plan.SplitOptions;
 import io.balsa.cli.plan.WritePlan;
-import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;

@@ -1,5 +1,6 @@
 package io.balsa.cli.transfer;
 
+import io.balsa.base.json.JsonLine;
 import io.balsa.cli.etcd.EtcdKey;
 import io.balsa.cli.etcd.KeyPages;
 import io.balsa.cli.support.ExitCodes;
@@ -7,7 +8,6 @@ import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Progress;
 import io.balsa.cli.support.Table;
 import io.balsa.client.Key;
-import io.balsa.base.json.JsonLine;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.balsa.cli.verify;
 
-import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.base.arguments.Arguments;
+import io.balsa.base.arguments.OptionRange;
+import io.balsa.base.platform.Platform;
+import io.balsa.cli.load.ScratchKeyspace;
 import io.balsa.cli.support.ClientOptions;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Interruption;
 import io.balsa.cli.support.Json;
-import io.balsa.base.arguments.OptionRange;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClusterStatus;
 import io.balsa.client.Consistency;
-import io.balsa.base.platform.Platform;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

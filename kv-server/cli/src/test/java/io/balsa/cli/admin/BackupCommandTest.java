@@ -3,8 +3,8 @@ package io.balsa.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.storage.backup.BackupHead;
 import io.balsa.cli.Terminal;
+import io.balsa.storage.backup.BackupHead;
 import io.balsa.storage.snapshot.SnapshotEncoder;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

@@ -2,9 +2,9 @@ package io.balsa.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.cli.cluster.Response;
 import io.balsa.cli.cluster.Survey;
-import io.balsa.base.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

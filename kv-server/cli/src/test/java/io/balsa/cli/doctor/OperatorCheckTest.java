@@ -2,9 +2,9 @@ package io.balsa.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.base.json.JsonObject;
 import io.balsa.cli.cluster.Response;
 import io.balsa.report.health.Finding;
-import io.balsa.base.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

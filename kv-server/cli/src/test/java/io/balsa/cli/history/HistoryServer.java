@@ -3,8 +3,8 @@ package io.balsa.cli.history;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
-import io.balsa.client.BalsaClient;
 import io.balsa.cli.launch.DoctorCommand;
+import io.balsa.client.BalsaClient;
 import io.balsa.testkit.LocalNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,7 +1,5 @@
 package io.balsa.cli.launch;
 
-import io.balsa.server.ServerRunner;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -9,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.balsa.server.Host;
+import io.balsa.server.ServerRunner;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.testkit.LocalNode;
 import java.nio.file.Files;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.Balsa;
+import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.client.BalsaClient;
 import io.balsa.etcd.proto.CompactionRequest;
 import io.balsa.etcd.proto.Compare;
@@ -28,7 +29,6 @@ import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.rpc.RpcError;
 import io.balsa.port.etcd.rpc.StatusCode;
-import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.process.Ports;
 import io.balsa.testkit.LocalNode;
 import java.nio.file.Files;

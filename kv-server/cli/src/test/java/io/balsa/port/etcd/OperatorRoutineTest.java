@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.balsa.storage.backup.BackupReader;
 import io.balsa.cli.Balsa;
+import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.etcd.proto.HashKVRequest;
 import io.balsa.etcd.proto.KeyValue;
 import io.balsa.etcd.proto.RangeRequest;
 import io.balsa.etcd.proto.RangeResponse;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.Methods;
-import io.balsa.cli.launch.RestoreCommand;
 import io.balsa.process.Ports;
+import io.balsa.storage.backup.BackupReader;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.balsa.port.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.port.admission.ProtectedMode;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
+import io.balsa.port.admission.ProtectedMode;
 import io.balsa.port.http.server.HttpConfig;
 import io.balsa.testkit.LocalNode;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.balsa.tools.limits;
 import static io.balsa.tools.limits.Case.Kind.LARGE_RESPONSE;
 import static io.balsa.tools.limits.Case.Kind.STREAM;
 
-import io.balsa.port.http.batch.BinaryBodies;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
+import io.balsa.port.http.batch.BinaryBodies;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,11 +7,11 @@ import static io.balsa.port.etcd.Messages.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.port.etcd.EtcdClient;
 import io.balsa.etcd.proto.DeleteRangeRequest;
 import io.balsa.etcd.proto.TxnRequest;
 import io.balsa.etcd.proto.WatchCreateRequest;
 import io.balsa.etcd.proto.WatchRequest;
+import io.balsa.port.etcd.EtcdClient;
 import io.balsa.port.etcd.rpc.Methods;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

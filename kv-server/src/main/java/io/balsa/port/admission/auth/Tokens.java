@@ -1,7 +1,7 @@
 package io.balsa.port.admission.auth;
 
-import io.balsa.kv.Credential;
 import io.balsa.base.platform.Sha256;
+import io.balsa.kv.Credential;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;

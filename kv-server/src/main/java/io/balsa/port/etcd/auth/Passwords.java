@@ -1,11 +1,11 @@
 package io.balsa.port.etcd.auth;
 
+import io.balsa.base.platform.Daemons;
+import io.balsa.kv.Credential;
+import io.balsa.kv.Password;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.RpcException;
-import io.balsa.kv.Credential;
-import io.balsa.kv.Password;
-import io.balsa.base.platform.Daemons;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;

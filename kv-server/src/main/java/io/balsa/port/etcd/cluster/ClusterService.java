@@ -2,12 +2,12 @@ package io.balsa.port.etcd.cluster;
 
 import io.balsa.etcd.proto.MemberListRequest;
 import io.balsa.etcd.proto.MemberListResponse;
+import io.balsa.kv.Role;
 import io.balsa.port.etcd.rpc.Call;
 import io.balsa.port.etcd.rpc.Handlers;
 import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.rpc.Service;
 import io.balsa.port.etcd.support.EtcdNode;
-import io.balsa.kv.Role;
 import java.util.List;
 import java.util.function.Consumer;
 

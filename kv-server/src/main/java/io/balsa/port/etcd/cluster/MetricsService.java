@@ -1,13 +1,13 @@
 package io.balsa.port.etcd.cluster;
 
 import io.balsa.etcd.proto.TextResponse;
+import io.balsa.kv.Role;
 import io.balsa.port.etcd.rpc.Call;
 import io.balsa.port.etcd.rpc.CallCounts;
 import io.balsa.port.etcd.rpc.Handlers;
 import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.rpc.Service;
 import io.balsa.port.etcd.support.EtcdNode;
-import io.balsa.kv.Role;
 import io.balsa.report.metrics.Metrics;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -1,10 +1,5 @@
 package io.balsa.port.etcd.kv;
 
-import io.balsa.port.admission.Budgets;
-import io.balsa.port.admission.RefusalLog;
-import io.balsa.port.etcd.rpc.RpcException;
-import io.balsa.port.etcd.rpc.StatusCode;
-import io.balsa.port.etcd.support.LargeReads;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
@@ -13,6 +8,11 @@ import io.balsa.kv.QueryResult;
 import io.balsa.kv.RangeRead;
 import io.balsa.kv.TxnResult;
 import io.balsa.node.Consistency;
+import io.balsa.port.admission.Budgets;
+import io.balsa.port.admission.RefusalLog;
+import io.balsa.port.etcd.rpc.RpcException;
+import io.balsa.port.etcd.rpc.StatusCode;
+import io.balsa.port.etcd.support.LargeReads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

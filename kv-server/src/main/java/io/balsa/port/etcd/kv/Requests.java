@@ -6,10 +6,6 @@ import io.balsa.etcd.proto.PutRequest;
 import io.balsa.etcd.proto.RangeRequest;
 import io.balsa.etcd.proto.RequestOp;
 import io.balsa.etcd.proto.TxnRequest;
-import io.balsa.port.etcd.rpc.Errors;
-import io.balsa.port.etcd.rpc.RpcException;
-import io.balsa.port.etcd.rpc.StatusCode;
-import io.balsa.port.etcd.support.Keys;
 import io.balsa.kv.Command;
 import io.balsa.kv.DuplicateKeyException;
 import io.balsa.kv.KeyRange;
@@ -18,6 +14,10 @@ import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnCondition.Relation;
 import io.balsa.kv.TxnCondition.Target;
 import io.balsa.kv.TxnOperation;
+import io.balsa.port.etcd.rpc.Errors;
+import io.balsa.port.etcd.rpc.RpcException;
+import io.balsa.port.etcd.rpc.StatusCode;
+import io.balsa.port.etcd.support.Keys;
 import java.util.List;
 
 /** Validates the KV service's requests and translates them. An invalid request is an {@link RpcException}. */

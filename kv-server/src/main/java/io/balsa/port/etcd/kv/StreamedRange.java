@@ -3,14 +3,14 @@ package io.balsa.port.etcd.kv;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.balsa.port.admission.Budgets;
 import io.balsa.etcd.proto.RangeResponse;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.QueryResult;
+import io.balsa.port.admission.Budgets;
 import io.balsa.port.etcd.rpc.PartialReply;
 import io.balsa.port.etcd.rpc.RpcException;
 import io.balsa.port.etcd.rpc.StatusCode;
 import io.balsa.port.etcd.support.Keys;
-import io.balsa.kv.KeyValue;
-import io.balsa.kv.QueryResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -6,12 +6,12 @@ import io.balsa.etcd.proto.RangeResponse;
 import io.balsa.etcd.proto.ResponseHeader;
 import io.balsa.etcd.proto.ResponseOp;
 import io.balsa.etcd.proto.TxnResponse;
-import io.balsa.port.etcd.support.Keys;
 import io.balsa.kv.Command;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
+import io.balsa.port.etcd.support.Keys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

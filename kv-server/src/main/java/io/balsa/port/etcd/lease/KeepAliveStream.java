@@ -1,15 +1,15 @@
 package io.balsa.port.etcd.lease;
 
-import io.balsa.port.admission.RemainingTtl;
 import io.balsa.etcd.proto.LeaseKeepAliveRequest;
 import io.balsa.etcd.proto.LeaseKeepAliveResponse;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.LeaseKind;
+import io.balsa.kv.Outcome;
+import io.balsa.port.admission.RemainingTtl;
 import io.balsa.port.etcd.rpc.Call;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.RequestStream;
 import io.balsa.port.etcd.support.EtcdNode;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.LeaseKind;
-import io.balsa.kv.Outcome;
 
 /** Renews the leases that a client names on one stream. An unknown lease gets a TTL of 0, and no error. */
 final class KeepAliveStream implements RequestStream<LeaseKeepAliveRequest> {

@@ -1,7 +1,5 @@
 package io.balsa.port.etcd.lease;
 
-import io.balsa.port.admission.RemainingTtl;
-import io.balsa.port.admission.ResponseMemory;
 import io.balsa.etcd.proto.LeaseGrantRequest;
 import io.balsa.etcd.proto.LeaseGrantResponse;
 import io.balsa.etcd.proto.LeaseLeasesResponse;
@@ -10,6 +8,16 @@ import io.balsa.etcd.proto.LeaseRevokeResponse;
 import io.balsa.etcd.proto.LeaseStatus;
 import io.balsa.etcd.proto.LeaseTimeToLiveRequest;
 import io.balsa.etcd.proto.LeaseTimeToLiveResponse;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.LeaseKind;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.Consistency;
+import io.balsa.node.WriteResult;
+import io.balsa.port.admission.RemainingTtl;
+import io.balsa.port.admission.ResponseMemory;
 import io.balsa.port.etcd.rpc.Call;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.Handlers;
@@ -19,14 +27,6 @@ import io.balsa.port.etcd.rpc.Service;
 import io.balsa.port.etcd.support.EtcdNode;
 import io.balsa.port.etcd.support.Failures;
 import io.balsa.port.etcd.support.Keys;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.LeaseKind;
-import io.balsa.kv.Outcome;
-import io.balsa.kv.Query;
-import io.balsa.kv.QueryResult;
-import io.balsa.kv.codec.CommandCodec;
-import io.balsa.node.Consistency;
-import io.balsa.node.WriteResult;
 import java.util.concurrent.TimeUnit;
 
 /** Grants, renews, revokes and lists etcd leases. Owned by one event loop. */

@@ -1,9 +1,6 @@
 package io.balsa.port.etcd.lock;
 
 import com.google.protobuf.ByteString;
-import io.balsa.port.etcd.rpc.RpcException;
-import io.balsa.port.etcd.rpc.StatusCode;
-import io.balsa.port.etcd.support.Keys;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -13,6 +10,9 @@ import io.balsa.kv.RangeRead;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
+import io.balsa.port.etcd.rpc.RpcException;
+import io.balsa.port.etcd.rpc.StatusCode;
+import io.balsa.port.etcd.support.Keys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

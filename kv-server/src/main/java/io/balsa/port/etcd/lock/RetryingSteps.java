@@ -1,12 +1,12 @@
 package io.balsa.port.etcd.lock;
 
-import io.balsa.port.etcd.support.EtcdNode;
 import io.balsa.kv.Change;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.WriteResult;
+import io.balsa.port.etcd.support.EtcdNode;
 import io.balsa.port.watch.Selection;
 import io.balsa.port.watch.Watch;
 import io.balsa.port.watch.WatchEvent;

@@ -1,12 +1,12 @@
 package io.balsa.port.etcd.lock;
 
-import io.balsa.port.etcd.rpc.Call;
-import io.balsa.port.etcd.support.EtcdNode;
-import io.balsa.port.etcd.support.Failures;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.TxnResult;
 import io.balsa.node.WriteResult;
+import io.balsa.port.etcd.rpc.Call;
+import io.balsa.port.etcd.support.EtcdNode;
+import io.balsa.port.etcd.support.Failures;
 import io.balsa.port.watch.WatchLoop;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,5 +1,6 @@
 package io.balsa.port.etcd.server;
 
+import io.balsa.base.platform.VertxInternals;
 import io.balsa.port.admission.ClientBudget;
 import io.balsa.port.admission.CrossSiteGuard;
 import io.balsa.port.admission.ListeningSocket;
@@ -11,7 +12,6 @@ import io.balsa.port.etcd.rpc.RpcError;
 import io.balsa.port.etcd.rpc.RpcException;
 import io.balsa.port.etcd.rpc.Service;
 import io.balsa.port.etcd.rpc.StatusCode;
-import io.balsa.base.platform.VertxInternals;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.vertx.core.Context;

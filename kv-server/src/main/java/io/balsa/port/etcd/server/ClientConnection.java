@@ -1,5 +1,7 @@
 package io.balsa.port.etcd.server;
 
+import io.balsa.base.platform.VertxInternals;
+import io.balsa.kv.Credential;
 import io.balsa.port.admission.ClientBudget;
 import io.balsa.port.admission.PacedReads;
 import io.balsa.port.admission.PortLimits;
@@ -8,8 +10,6 @@ import io.balsa.port.admission.RefusalLog;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.port.etcd.rpc.RpcException;
 import io.balsa.port.etcd.rpc.StatusCode;
-import io.balsa.kv.Credential;
-import io.balsa.base.platform.VertxInternals;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;

@@ -1,8 +1,8 @@
 package io.balsa.port.etcd.server;
 
+import io.balsa.base.logging.SocketFailure;
 import io.balsa.port.admission.ListeningSocket;
 import io.balsa.port.etcd.rpc.Service;
-import io.balsa.base.logging.SocketFailure;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;

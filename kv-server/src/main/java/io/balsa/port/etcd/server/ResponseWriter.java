@@ -2,11 +2,11 @@ package io.balsa.port.etcd.server;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.balsa.base.platform.VertxInternals;
 import io.balsa.port.admission.ResponseMemory;
 import io.balsa.port.etcd.rpc.Method;
 import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.rpc.RpcError;
-import io.balsa.base.platform.VertxInternals;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

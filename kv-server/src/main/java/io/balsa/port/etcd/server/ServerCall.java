@@ -2,6 +2,8 @@ package io.balsa.port.etcd.server;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.balsa.kv.Credential;
+import io.balsa.node.Timeouts;
 import io.balsa.port.admission.Budgets;
 import io.balsa.port.admission.LoopPacer;
 import io.balsa.port.admission.OverloadException;
@@ -19,8 +21,6 @@ import io.balsa.port.etcd.rpc.RequestStream;
 import io.balsa.port.etcd.rpc.RpcError;
 import io.balsa.port.etcd.rpc.RpcException;
 import io.balsa.port.etcd.rpc.StatusCode;
-import io.balsa.kv.Credential;
-import io.balsa.node.Timeouts;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;

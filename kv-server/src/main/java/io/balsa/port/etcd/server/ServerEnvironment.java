@@ -2,9 +2,9 @@ package io.balsa.port.etcd.server;
 
 import io.balsa.port.admission.Budgets;
 import io.balsa.port.admission.ProtectedMode;
-import io.balsa.report.audit.AuditLog;
 import io.balsa.port.etcd.rpc.CallCounts;
 import io.balsa.port.etcd.rpc.ServerState;
+import io.balsa.report.audit.AuditLog;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.tls.TlsPort;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,6 @@
 package io.balsa.port.etcd.support;
 
-import io.balsa.port.admission.auth.AuthenticatedNode;
 import io.balsa.etcd.proto.ResponseHeader;
-import io.balsa.port.etcd.rpc.Call;
-import io.balsa.port.etcd.rpc.Errors;
-import io.balsa.port.etcd.rpc.RpcError;
 import io.balsa.kv.Access;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
@@ -20,6 +16,10 @@ import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.ResultSizes;
 import io.balsa.node.WriteResult;
+import io.balsa.port.admission.auth.AuthenticatedNode;
+import io.balsa.port.etcd.rpc.Call;
+import io.balsa.port.etcd.rpc.Errors;
+import io.balsa.port.etcd.rpc.RpcError;
 import io.balsa.raft.NodeId;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;

@@ -1,12 +1,12 @@
 package io.balsa.port.etcd.support;
 
+import io.balsa.kv.Command;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.QueryResult;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.RpcError;
 import io.balsa.port.etcd.rpc.RpcException;
 import io.balsa.port.etcd.rpc.StatusCode;
-import io.balsa.kv.Command;
-import io.balsa.kv.Outcome;
-import io.balsa.kv.QueryResult;
 
 /** Turns the state machine's refusals into etcd's errors. Limits that etcd does not have get messages of their own. */
 public final class Failures {

@@ -3,12 +3,12 @@ package io.balsa.port.etcd.support;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.balsa.etcd.proto.KeyValue;
-import io.balsa.port.etcd.rpc.Errors;
-import io.balsa.port.etcd.rpc.RpcException;
-import io.balsa.port.etcd.rpc.StatusCode;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.TxnOperation;
+import io.balsa.port.etcd.rpc.Errors;
+import io.balsa.port.etcd.rpc.RpcException;
+import io.balsa.port.etcd.rpc.StatusCode;
 import java.util.Arrays;
 
 /** Converts keys and ranges between etcd's messages and the state machine. */

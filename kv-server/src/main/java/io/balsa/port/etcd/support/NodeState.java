@@ -1,9 +1,9 @@
 package io.balsa.port.etcd.support;
 
-import io.balsa.port.etcd.rpc.Call;
-import io.balsa.port.etcd.rpc.ServerState;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Role;
+import io.balsa.port.etcd.rpc.Call;
+import io.balsa.port.etcd.rpc.ServerState;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.balsa.port.etcd.support;
 
-import io.balsa.port.admission.auth.Tokens;
 import io.balsa.kv.Access;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Password;
+import io.balsa.port.admission.auth.Tokens;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,12 +1,12 @@
 package io.balsa.port.etcd.watch;
 
-import io.balsa.port.admission.RefusalLog;
-import io.balsa.port.admission.ResponseMemory;
 import io.balsa.etcd.proto.Event;
 import io.balsa.etcd.proto.KeyValue;
+import io.balsa.kv.Change;
+import io.balsa.port.admission.RefusalLog;
+import io.balsa.port.admission.ResponseMemory;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.support.Keys;
-import io.balsa.kv.Change;
 import io.balsa.port.watch.Selection;
 import io.balsa.port.watch.Watch;
 import io.balsa.port.watch.WatchEvent;

@@ -3,8 +3,8 @@ package io.balsa.port.etcd.watch;
 import com.google.protobuf.ByteString;
 import io.balsa.etcd.proto.WatchCreateRequest;
 import io.balsa.etcd.proto.WatchCreateRequest.FilterType;
-import io.balsa.port.etcd.support.Keys;
 import io.balsa.kv.KeyRange;
+import io.balsa.port.etcd.support.Keys;
 
 /**
  * The options of a request to create a watch, in a form of bounded size.

@@ -1,14 +1,14 @@
 package io.balsa.port.etcd.watch;
 
-import io.balsa.port.admission.Budgets;
 import io.balsa.etcd.proto.WatchRequest;
 import io.balsa.etcd.proto.WatchResponse;
+import io.balsa.kv.Credential;
+import io.balsa.port.admission.Budgets;
 import io.balsa.port.etcd.rpc.Call;
 import io.balsa.port.etcd.rpc.RequestStream;
 import io.balsa.port.etcd.rpc.RpcError;
 import io.balsa.port.etcd.rpc.StatusCode;
 import io.balsa.port.etcd.support.EtcdNode;
-import io.balsa.kv.Credential;
 import io.balsa.port.watch.Selection;
 import io.balsa.port.watch.WatchLoop;
 import io.balsa.port.watch.Watches;

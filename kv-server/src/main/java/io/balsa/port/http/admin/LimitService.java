@@ -1,28 +1,28 @@
 package io.balsa.port.http.admin;
 
-import io.balsa.port.admission.PortLimits;
-import io.balsa.port.http.batch.BatchService;
-import io.balsa.port.http.keys.KeyService;
-import io.balsa.port.http.keys.RangeService;
-import io.balsa.port.http.support.CommonParameters;
-import io.balsa.port.http.support.RoutePermission;
-import io.balsa.port.http.txn.TxnService;
-import io.balsa.port.http.watch.WatchService;
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.JsonBuffer;
-import io.balsa.port.http.server.Limits;
-import io.balsa.port.http.server.Routes;
-import io.balsa.port.http.server.Service;
 import io.balsa.kv.Command;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.machine.KvStateMachine;
-import io.balsa.report.metrics.StoreView;
 import io.balsa.node.Node;
 import io.balsa.node.SpaceGuard;
+import io.balsa.port.admission.PortLimits;
+import io.balsa.port.http.batch.BatchService;
+import io.balsa.port.http.keys.KeyService;
+import io.balsa.port.http.keys.RangeService;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.port.http.server.Limits;
+import io.balsa.port.http.server.Routes;
+import io.balsa.port.http.server.Service;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.RoutePermission;
+import io.balsa.port.http.txn.TxnService;
+import io.balsa.port.http.watch.WatchService;
 import io.balsa.port.watch.WatchLoop;
 import io.balsa.port.watch.Watches;
+import io.balsa.report.metrics.StoreView;
 
 /** {@code /v1/limits}: reports the server's limits. */
 public final class LimitService implements Service {

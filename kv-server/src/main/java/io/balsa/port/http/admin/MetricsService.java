@@ -1,10 +1,10 @@
 package io.balsa.port.http.admin;
 
-import io.balsa.port.http.support.RoutePermission;
 import io.balsa.port.http.server.Accept;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
+import io.balsa.port.http.support.RoutePermission;
 import io.balsa.report.metrics.Metrics;
 
 /** {@code /metrics}, for Prometheus. */

@@ -1,9 +1,9 @@
 package io.balsa.port.http.admin;
 
-import io.balsa.port.http.support.RoutePermission;
 import io.balsa.port.http.server.Headers;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
+import io.balsa.port.http.support.RoutePermission;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

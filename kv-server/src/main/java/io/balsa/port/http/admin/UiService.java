@@ -1,14 +1,14 @@
 package io.balsa.port.http.admin;
 
-import io.balsa.port.http.support.Conditions;
-import io.balsa.port.http.support.RoutePermission;
+import io.balsa.base.platform.Sha256;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Headers;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.base.platform.Sha256;
+import io.balsa.port.http.support.Conditions;
+import io.balsa.port.http.support.RoutePermission;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,14 +1,14 @@
 package io.balsa.port.http.auth;
 
+import io.balsa.kv.Access;
+import io.balsa.kv.Credential;
+import io.balsa.kv.TokenDetails;
 import io.balsa.port.admission.auth.Tokens;
-import io.balsa.port.http.support.LeaseParameters;
 import io.balsa.port.http.server.JsonBody;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.kv.Access;
-import io.balsa.kv.Credential;
-import io.balsa.kv.TokenDetails;
+import io.balsa.port.http.support.LeaseParameters;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

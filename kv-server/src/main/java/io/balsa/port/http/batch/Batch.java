@@ -1,8 +1,5 @@
 package io.balsa.port.http.batch;
 
-import io.balsa.port.http.support.Problems;
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.Problem;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
@@ -14,6 +11,9 @@ import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Problem;
+import io.balsa.port.http.support.Problems;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

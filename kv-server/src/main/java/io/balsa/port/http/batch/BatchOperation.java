@@ -1,10 +1,10 @@
 package io.balsa.port.http.batch;
 
-import io.balsa.port.http.server.Problem;
 import io.balsa.kv.Key;
 import io.balsa.kv.Precondition;
 import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
+import io.balsa.port.http.server.Problem;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.balsa.port.http.batch;
 
 import io.balsa.port.http.batch.BatchOperationBuilder.Member;
-import io.balsa.port.http.support.Problems;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
+import io.balsa.port.http.support.Problems;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.port.http.cluster;
 
-import io.balsa.report.health.Observations.Duplicate;
-import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.base.json.JsonObject;
+import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.report.health.Observations.Duplicate;
 import java.util.List;
 
 /** The JSON format in which servers tell each other about processes that use the same server ID. */

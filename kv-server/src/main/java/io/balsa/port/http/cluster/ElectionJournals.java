@@ -1,8 +1,8 @@
 package io.balsa.port.http.cluster;
 
+import io.balsa.raft.NodeId;
 import io.balsa.report.elections.Election;
 import io.balsa.report.elections.JournalQuery;
-import io.balsa.raft.NodeId;
 import java.util.List;
 import java.util.function.Consumer;
 

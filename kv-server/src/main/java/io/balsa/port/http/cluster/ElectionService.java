@@ -2,8 +2,7 @@ package io.balsa.port.http.cluster;
 
 import static io.balsa.port.http.support.CommonParameters.LIMIT;
 
-import io.balsa.port.http.support.Responses;
-import io.balsa.port.http.support.RoutePermission;
+import io.balsa.node.NodeStatus;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Parameter;
@@ -11,12 +10,13 @@ import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
+import io.balsa.port.http.support.Responses;
+import io.balsa.port.http.support.RoutePermission;
+import io.balsa.raft.NodeId;
+import io.balsa.raft.Vote;
 import io.balsa.report.elections.Election;
 import io.balsa.report.elections.ElectionSummary;
 import io.balsa.report.elections.JournalQuery;
-import io.balsa.node.NodeStatus;
-import io.balsa.raft.NodeId;
-import io.balsa.raft.Vote;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.balsa.port.http.cluster;
 
+import io.balsa.base.json.JsonObject;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
 import io.balsa.port.http.cluster.RemoteServers.Result;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.raft.Member;
+import io.balsa.raft.NodeId;
 import io.balsa.report.health.ClusterHealth;
 import io.balsa.report.health.HealthCheck;
 import io.balsa.report.health.Observations;
 import io.balsa.report.health.Speed;
-import io.balsa.port.http.server.Exchange;
-import io.balsa.base.json.JsonObject;
-import io.balsa.node.Node;
-import io.balsa.node.NodeStatus;
-import io.balsa.raft.Member;
-import io.balsa.raft.NodeId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,17 +1,17 @@
 package io.balsa.port.http.cluster;
 
-import io.balsa.port.http.support.ClusterAuthorizer;
-import io.balsa.port.http.support.CommonParameters;
-import io.balsa.port.http.support.NodeGateway;
-import io.balsa.port.http.support.Problems;
-import io.balsa.port.http.support.Responses;
+import io.balsa.node.LeaderTransfer;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBody;
 import io.balsa.port.http.server.Limits;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.node.LeaderTransfer;
+import io.balsa.port.http.support.ClusterAuthorizer;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.Problems;
+import io.balsa.port.http.support.Responses;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.balsa.port.http.cluster;
 
-import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.node.NodeStatus;
+import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.raft.NodeId;
 import java.util.List;
 import java.util.Map;

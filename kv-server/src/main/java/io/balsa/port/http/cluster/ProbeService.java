@@ -1,13 +1,13 @@
 package io.balsa.port.http.cluster;
 
-import io.balsa.port.http.support.RoutePermission;
+import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Headers;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.node.Node;
-import io.balsa.node.NodeStatus;
+import io.balsa.port.http.support.RoutePermission;
 import io.balsa.raft.Member;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;

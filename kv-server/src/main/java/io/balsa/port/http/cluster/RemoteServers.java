@@ -1,10 +1,10 @@
 package io.balsa.port.http.cluster;
 
-import io.balsa.report.health.Observations;
 import io.balsa.base.json.JsonObject;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
+import io.balsa.report.health.Observations;
 import java.util.List;
 import java.util.function.Consumer;
 

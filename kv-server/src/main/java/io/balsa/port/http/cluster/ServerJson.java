@@ -1,15 +1,15 @@
 package io.balsa.port.http.cluster;
 
+import io.balsa.kv.Access;
+import io.balsa.node.NodeStatus;
+import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.support.ClusterView;
 import io.balsa.port.http.support.LocalSettings;
 import io.balsa.report.health.Vitals;
-import io.balsa.port.http.server.JsonBuffer;
-import io.balsa.kv.Access;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.report.metrics.RequestMeters;
 import io.balsa.report.metrics.StoreSizes;
 import io.balsa.report.metrics.StoreView;
-import io.balsa.node.NodeStatus;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package io.balsa.port.http.cluster;
 
-import io.balsa.port.http.support.Responses;
-import io.balsa.port.http.support.RoutePermission;
+import io.balsa.node.NodeStatus;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.node.NodeStatus;
+import io.balsa.port.http.support.Responses;
+import io.balsa.port.http.support.RoutePermission;
 import io.balsa.raft.NodeId;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,12 +1,12 @@
 package io.balsa.port.http.cluster;
 
-import io.balsa.port.http.support.ClusterView;
-import io.balsa.port.http.support.Responses;
-import io.balsa.port.http.support.RoutePermission;
+import io.balsa.node.NodeStatus;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.node.NodeStatus;
+import io.balsa.port.http.support.ClusterView;
+import io.balsa.port.http.support.Responses;
+import io.balsa.port.http.support.RoutePermission;
 
 /** {@code /v1/status} and {@code /version}: this server's status and software version. */
 public final class StatusService implements Service {

@@ -5,13 +5,14 @@ import static io.balsa.port.http.support.CommonParameters.LIMIT;
 import static io.balsa.port.http.support.CommonParameters.TIMEOUT;
 import static io.balsa.port.http.support.RevisionParameter.REVISION;
 
+import io.balsa.kv.Change;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
 import io.balsa.port.http.keys.KeyService;
 import io.balsa.port.http.keys.RangeService;
-import io.balsa.port.http.support.KeyJson;
-import io.balsa.port.http.support.NodeGateway;
-import io.balsa.port.http.support.PageCursor;
-import io.balsa.port.http.support.RevisionParameter;
-import io.balsa.port.http.support.RoutePermission;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Parameter;
@@ -20,12 +21,11 @@ import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.kv.Change;
-import io.balsa.kv.Key;
-import io.balsa.kv.KeyRange;
-import io.balsa.kv.KeyValue;
-import io.balsa.kv.Query;
-import io.balsa.kv.QueryResult;
+import io.balsa.port.http.support.KeyJson;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.PageCursor;
+import io.balsa.port.http.support.RevisionParameter;
+import io.balsa.port.http.support.RoutePermission;
 import java.util.Set;
 
 /** {@code /v1/versions/{key}}: the puts and deletes of one key, newest first, a page at a time. */

@@ -1,18 +1,18 @@
 package io.balsa.port.http.keys;
 
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Outcome;
+import io.balsa.node.WriteResult;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Headers;
+import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.support.EntityTags;
 import io.balsa.port.http.support.KeyJson;
 import io.balsa.port.http.support.LeaseParameters;
 import io.balsa.port.http.support.Responses;
 import io.balsa.port.http.support.WriteResponder;
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.Headers;
-import io.balsa.port.http.server.JsonBuffer;
-import io.balsa.port.http.server.Parameter;
-import io.balsa.kv.Key;
-import io.balsa.kv.KeyValue;
-import io.balsa.kv.Outcome;
-import io.balsa.node.WriteResult;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the response to a put or delete of one key. */

@@ -1,18 +1,18 @@
 package io.balsa.port.http.lease;
 
-import io.balsa.port.admission.RemainingTtl;
-import io.balsa.port.http.support.CommonParameters;
-import io.balsa.port.http.support.NodeGateway;
-import io.balsa.port.http.support.Problems;
-import io.balsa.port.http.support.Responses;
-import io.balsa.port.http.support.WriteResponder;
-import io.balsa.port.http.server.Exchange;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteResult;
+import io.balsa.port.admission.RemainingTtl;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.Problems;
+import io.balsa.port.http.support.Responses;
+import io.balsa.port.http.support.WriteResponder;
 import java.util.function.Consumer;
 
 /**

@@ -4,13 +4,13 @@ import static io.balsa.port.http.support.CommonParameters.CONSISTENCY;
 import static io.balsa.port.http.support.CommonParameters.LIMIT;
 import static io.balsa.port.http.support.CommonParameters.TIMEOUT;
 
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.node.Uncertainty;
 import io.balsa.port.admission.RemainingTtl;
 import io.balsa.port.http.keys.RangeService;
-import io.balsa.port.http.support.Conditions;
-import io.balsa.port.http.support.LeaseParameters;
-import io.balsa.port.http.support.NodeGateway;
-import io.balsa.port.http.support.Problems;
-import io.balsa.port.http.support.RoutePermission;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBody;
 import io.balsa.port.http.server.JsonBuffer;
@@ -20,11 +20,11 @@ import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.Outcome;
-import io.balsa.kv.Query;
-import io.balsa.kv.QueryResult;
-import io.balsa.node.Uncertainty;
+import io.balsa.port.http.support.Conditions;
+import io.balsa.port.http.support.LeaseParameters;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.Problems;
+import io.balsa.port.http.support.RoutePermission;
 import java.nio.ByteBuffer;
 
 /** {@code /v1/leases}: grants, renews, lists and revokes leases. */

@@ -1,9 +1,10 @@
 package io.balsa.port.http.lock;
 
+import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.QueryResult;
 import io.balsa.port.http.lease.LeaseResponder;
-
-import io.balsa.port.http.support.LeaseParameters;
-import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBody;
 import io.balsa.port.http.server.JsonBuffer;
@@ -11,10 +12,8 @@ import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Parameters;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.kv.Key;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.Outcome;
-import io.balsa.kv.QueryResult;
+import io.balsa.port.http.support.LeaseParameters;
+import io.balsa.port.http.support.NodeGateway;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;

@@ -1,19 +1,19 @@
 package io.balsa.port.http.lock;
 
-import io.balsa.port.http.lease.LeaseService;
-
 import static io.balsa.port.http.support.CommonParameters.CONSISTENCY;
 import static io.balsa.port.http.support.CommonParameters.LIMIT;
 import static io.balsa.port.http.support.CommonParameters.TIMEOUT;
 
-import io.balsa.port.http.support.CommonParameters;
-import io.balsa.port.http.support.Conditions;
-import io.balsa.port.http.support.LeaseParameters;
-import io.balsa.port.http.support.NodeGateway;
-import io.balsa.port.http.support.PageCursor;
-import io.balsa.port.http.support.Problems;
-import io.balsa.port.http.support.Responses;
-import io.balsa.port.http.support.RoutePermission;
+import io.balsa.kv.Command;
+import io.balsa.kv.Holder;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Query;
+import io.balsa.kv.QueryResult;
+import io.balsa.kv.Waiter;
+import io.balsa.node.Consistency;
+import io.balsa.port.http.lease.LeaseService;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Limits;
@@ -24,15 +24,14 @@ import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.server.Route;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.kv.Command;
-import io.balsa.kv.Holder;
-import io.balsa.kv.Key;
-import io.balsa.kv.KeyRange;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.Query;
-import io.balsa.kv.QueryResult;
-import io.balsa.kv.Waiter;
-import io.balsa.node.Consistency;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.Conditions;
+import io.balsa.port.http.support.LeaseParameters;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.PageCursor;
+import io.balsa.port.http.support.Problems;
+import io.balsa.port.http.support.Responses;
+import io.balsa.port.http.support.RoutePermission;
 import java.util.Objects;
 
 /** {@code /v1/locks}: acquires, releases and lists locks, which also implement leader election. */

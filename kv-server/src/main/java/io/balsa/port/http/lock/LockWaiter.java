@@ -1,11 +1,5 @@
 package io.balsa.port.http.lock;
 
-import io.balsa.port.http.support.CommonParameters;
-import io.balsa.port.http.support.NodeGateway;
-import io.balsa.port.http.support.Problems;
-import io.balsa.port.http.support.Responses;
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.Problem;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
@@ -18,6 +12,12 @@ import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteResult;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Problem;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.Problems;
+import io.balsa.port.http.support.Responses;
 import io.balsa.raft.NodeId;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;

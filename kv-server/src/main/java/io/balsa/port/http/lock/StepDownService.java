@@ -1,19 +1,18 @@
 package io.balsa.port.http.lock;
 
-import io.balsa.port.http.lease.RenewalBatcher;
-
-import io.balsa.port.http.support.CommonParameters;
-import io.balsa.port.http.support.NodeGateway;
-import io.balsa.port.http.support.RoutePermission;
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.Routes;
-import io.balsa.port.http.server.Service;
 import io.balsa.kv.Holder;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
+import io.balsa.port.http.lease.RenewalBatcher;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Routes;
+import io.balsa.port.http.server.Service;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.RoutePermission;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

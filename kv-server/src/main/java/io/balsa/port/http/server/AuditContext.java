@@ -1,8 +1,8 @@
 package io.balsa.port.http.server;
 
+import io.balsa.client.internal.support.Utf8;
 import io.balsa.port.admission.AuditRules;
 import io.balsa.report.audit.AuditLog;
-import io.balsa.client.internal.support.Utf8;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

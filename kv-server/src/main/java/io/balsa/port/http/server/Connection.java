@@ -1,10 +1,10 @@
 package io.balsa.port.http.server;
 
+import io.balsa.base.platform.VertxInternals;
 import io.balsa.port.admission.ClientBudget;
 import io.balsa.port.admission.LoopPacer;
 import io.balsa.port.admission.ResponseMemory;
 import io.balsa.port.admission.StallTimeouts;
-import io.balsa.base.platform.VertxInternals;
 import io.balsa.tls.PeerCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,11 +1,11 @@
 package io.balsa.port.http.server;
 
+import io.balsa.base.platform.VertxInternals;
 import io.balsa.port.admission.ClientBudget;
 import io.balsa.port.admission.ExceededLimit;
 import io.balsa.port.admission.LoopPacer;
 import io.balsa.port.admission.SharedBodies;
 import io.balsa.report.metrics.HttpTimer;
-import io.balsa.base.platform.VertxInternals;
 import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,13 +1,13 @@
 package io.balsa.port.http.server;
 
+import io.balsa.base.logging.QuietLog;
+import io.balsa.base.logging.SocketFailure;
 import io.balsa.port.admission.Budgets;
 import io.balsa.port.admission.ListeningSocket;
 import io.balsa.port.admission.PortLimits;
 import io.balsa.port.admission.ProtectedMode;
 import io.balsa.port.admission.ResponseMemory;
 import io.balsa.report.audit.AuditLog;
-import io.balsa.base.logging.QuietLog;
-import io.balsa.base.logging.SocketFailure;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Context;

@@ -1,11 +1,11 @@
 package io.balsa.port.http.support;
 
+import io.balsa.kv.Credential;
+import io.balsa.node.Node;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.kv.Credential;
-import io.balsa.node.Node;
 import io.balsa.tls.PeerCertificate;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

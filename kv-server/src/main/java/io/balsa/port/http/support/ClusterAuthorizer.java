@@ -1,15 +1,15 @@
 package io.balsa.port.http.support;
 
-import io.balsa.port.admission.auth.AuthenticatedNode;
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.Route;
-import io.balsa.port.http.server.Routes;
 import io.balsa.kv.Access;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
+import io.balsa.port.admission.auth.AuthenticatedNode;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Route;
+import io.balsa.port.http.server.Routes;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 

@@ -1,8 +1,8 @@
 package io.balsa.port.http.support;
 
-import io.balsa.report.health.Vitals;
 import io.balsa.node.Node;
 import io.balsa.raft.NodeId;
+import io.balsa.report.health.Vitals;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

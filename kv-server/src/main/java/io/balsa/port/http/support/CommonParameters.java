@@ -1,10 +1,10 @@
 package io.balsa.port.http.support;
 
+import io.balsa.node.Consistency;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Parameters;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.node.Consistency;
 import java.nio.ByteBuffer;
 
 /** The query parameters that several endpoints share. */

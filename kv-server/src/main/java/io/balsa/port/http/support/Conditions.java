@@ -1,9 +1,9 @@
 package io.balsa.port.http.support;
 
+import io.balsa.kv.Precondition;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.server.RequestHead;
-import io.balsa.kv.Precondition;
 import io.balsa.raft.MembershipChange;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.balsa.port.http.support;
 
+import io.balsa.kv.Command;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.PercentDecoder;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.kv.Command;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

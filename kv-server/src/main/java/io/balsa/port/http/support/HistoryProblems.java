@@ -1,8 +1,8 @@
 package io.balsa.port.http.support;
 
+import io.balsa.kv.QueryResult;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Problem.Code;
-import io.balsa.kv.QueryResult;
 import java.time.Instant;
 
 /** The error responses for revisions that cannot be read or watched. */

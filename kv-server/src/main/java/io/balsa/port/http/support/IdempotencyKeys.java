@@ -1,9 +1,9 @@
 package io.balsa.port.http.support;
 
 import io.balsa.client.internal.support.Utf8;
+import io.balsa.kv.IdempotencyKey;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.kv.IdempotencyKey;
 import java.nio.charset.StandardCharsets;
 
 /** Parses and validates idempotency keys. */

@@ -1,10 +1,10 @@
 package io.balsa.port.http.support;
 
-import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.kv.Change;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
+import io.balsa.port.http.server.JsonBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes keys and write outcomes as JSON fields. */

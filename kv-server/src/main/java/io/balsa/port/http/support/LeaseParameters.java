@@ -1,17 +1,17 @@
 package io.balsa.port.http.support;
 
+import io.balsa.base.text.Durations;
 import io.balsa.client.internal.support.Utf8;
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.Outcome;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Parameters;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.kv.Command;
-import io.balsa.kv.Key;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.Outcome;
-import io.balsa.base.text.Durations;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,8 +1,5 @@
 package io.balsa.port.http.support;
 
-import io.balsa.port.admission.auth.AuthenticatedNode;
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.Route;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Outcome;
@@ -16,6 +13,9 @@ import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.WriteRequest;
+import io.balsa.port.admission.auth.AuthenticatedNode;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Route;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,9 +1,9 @@
 package io.balsa.port.http.support;
 
-import io.balsa.port.http.server.Problem;
-import io.balsa.port.http.server.Refused;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
+import io.balsa.port.http.server.Problem;
+import io.balsa.port.http.server.Refused;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,13 +1,13 @@
 package io.balsa.port.http.support;
 
-import io.balsa.port.http.server.Problem;
-import io.balsa.port.http.server.Problem.Code;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.Outcome;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.Uncertainty;
+import io.balsa.port.http.server.Problem;
+import io.balsa.port.http.server.Problem.Code;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.balsa.port.http.support;
 
-import io.balsa.port.http.server.Exchange;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import io.balsa.node.ResultSizes;
+import io.balsa.port.http.server.Exchange;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

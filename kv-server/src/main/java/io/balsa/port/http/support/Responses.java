@@ -1,14 +1,14 @@
 package io.balsa.port.http.support;
 
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.Headers;
-import io.balsa.port.http.server.JsonBuffer;
-import io.balsa.port.http.server.Problem;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceStatus;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Headers;
+import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.port.http.server.Problem;
 import io.balsa.raft.NodeId;
 import io.balsa.tls.PeerCertificate;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.balsa.port.http.support;
 
+import io.balsa.kv.Query;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Parameters;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.kv.Query;
 import java.util.regex.Pattern;
 
 /** Parses {@code ?revision=57} and {@code ?revision=now}, which read from history. */

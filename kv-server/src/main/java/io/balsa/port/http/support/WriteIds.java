@@ -1,11 +1,11 @@
 package io.balsa.port.http.support;
 
+import io.balsa.kv.Command;
+import io.balsa.kv.WriteId;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Parameters;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.kv.Command;
-import io.balsa.kv.WriteId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

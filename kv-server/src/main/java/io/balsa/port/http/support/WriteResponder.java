@@ -1,12 +1,12 @@
 package io.balsa.port.http.support;
 
-import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.Headers;
-import io.balsa.port.http.server.Problem;
 import io.balsa.kv.Outcome;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ResultSizes;
 import io.balsa.node.WriteResult;
+import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Headers;
+import io.balsa.port.http.server.Problem;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.balsa.port.http.txn;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.balsa.base.json.InvalidJsonException;
+import io.balsa.kv.Command;
 import io.balsa.port.http.batch.BatchReader;
 import io.balsa.port.http.keys.KeyService;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
-import io.balsa.base.json.InvalidJsonException;
-import io.balsa.kv.Command;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.balsa.port.http.watch;
 
-import io.balsa.port.http.support.CommonParameters;
-import io.balsa.port.http.support.KeyJson;
-import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.kv.Change;
 import io.balsa.kv.KeyValue;
+import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.KeyJson;
 import io.balsa.port.watch.WatchEvent;
 import java.nio.ByteBuffer;
 

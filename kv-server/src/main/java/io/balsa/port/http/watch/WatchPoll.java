@@ -1,12 +1,12 @@
 package io.balsa.port.http.watch;
 
-import io.balsa.port.http.support.HistoryProblems;
-import io.balsa.port.http.support.Responses;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Refusal;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Headers;
 import io.balsa.port.http.server.Problem;
-import io.balsa.node.NodeStatus;
-import io.balsa.node.Refusal;
+import io.balsa.port.http.support.HistoryProblems;
+import io.balsa.port.http.support.Responses;
 import io.balsa.port.watch.Watch;
 import io.balsa.port.watch.WatchEvent;
 import io.balsa.port.watch.Watcher;

@@ -3,9 +3,9 @@ package io.balsa.port.etcd.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kv.Password;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.port.etcd.rpc.RpcException;
-import io.balsa.kv.Password;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;

@@ -2,13 +2,13 @@ package io.balsa.port.etcd.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.http.InProcessNode;
 import io.balsa.etcd.proto.TextResponse;
 import io.balsa.port.etcd.rpc.Call;
 import io.balsa.port.etcd.rpc.CallCounts;
 import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.support.EtcdNode;
 import io.balsa.port.etcd.support.StoreSetup;
+import io.balsa.port.http.InProcessNode;
 import io.balsa.report.metrics.Metrics;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

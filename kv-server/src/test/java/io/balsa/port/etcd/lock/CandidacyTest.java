@@ -2,8 +2,8 @@ package io.balsa.port.etcd.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.etcd.lock.Interleaving.Setup;
 import io.balsa.kv.KeyValue;
+import io.balsa.port.etcd.lock.Interleaving.Setup;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;

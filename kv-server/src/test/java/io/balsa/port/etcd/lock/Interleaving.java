@@ -1,7 +1,6 @@
 package io.balsa.port.etcd.lock;
 
 import com.google.protobuf.ByteString;
-import io.balsa.port.etcd.support.Keys;
 import io.balsa.kv.Change;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
@@ -16,6 +15,7 @@ import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.port.etcd.support.Keys;
 import io.balsa.port.watch.Selection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -3,15 +3,15 @@ package io.balsa.port.etcd.server;
 import static io.balsa.port.etcd.server.EchoServer.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.admission.ClientLimits;
-import io.balsa.port.etcd.EtcdClient;
-import io.balsa.port.etcd.Messages;
 import io.balsa.etcd.proto.CampaignRequest;
 import io.balsa.etcd.proto.LeaseKeepAliveRequest;
 import io.balsa.etcd.proto.PutRequest;
 import io.balsa.etcd.proto.WatchCreateRequest;
 import io.balsa.etcd.proto.WatchRequest;
 import io.balsa.etcd.proto.WatchResponse;
+import io.balsa.port.admission.ClientLimits;
+import io.balsa.port.etcd.EtcdClient;
+import io.balsa.port.etcd.Messages;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.Method;
 import io.balsa.port.etcd.rpc.Methods;

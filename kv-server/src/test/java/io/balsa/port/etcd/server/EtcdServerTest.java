@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import io.balsa.port.admission.ClientLimits;
-import io.balsa.port.etcd.EtcdClient;
 import io.balsa.etcd.proto.CompactionRequest;
 import io.balsa.etcd.proto.LeaseKeepAliveRequest;
 import io.balsa.etcd.proto.PutRequest;
@@ -17,6 +15,8 @@ import io.balsa.etcd.proto.WatchCancelRequest;
 import io.balsa.etcd.proto.WatchCreateRequest;
 import io.balsa.etcd.proto.WatchRequest;
 import io.balsa.etcd.proto.WatchResponse;
+import io.balsa.port.admission.ClientLimits;
+import io.balsa.port.etcd.EtcdClient;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.Method;
 import io.balsa.port.etcd.rpc.Methods;

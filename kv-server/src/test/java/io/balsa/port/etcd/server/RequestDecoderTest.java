@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.balsa.port.etcd.Messages;
 import io.balsa.etcd.proto.RequestOp;
 import io.balsa.etcd.proto.TxnRequest;
+import io.balsa.port.etcd.Messages;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.rpc.RpcException;

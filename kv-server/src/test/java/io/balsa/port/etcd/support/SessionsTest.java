@@ -2,10 +2,10 @@ package io.balsa.port.etcd.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.admission.auth.Tokens;
 import io.balsa.kv.Access;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Password;
+import io.balsa.port.admission.auth.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;

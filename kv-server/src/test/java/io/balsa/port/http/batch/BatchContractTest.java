@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
 import io.balsa.port.admission.ClientLimits;
 import io.balsa.port.admission.PortLimits;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
 import io.balsa.port.http.server.HttpConfig;
-import io.balsa.node.Refusal;
-import io.balsa.node.Uncertainty;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

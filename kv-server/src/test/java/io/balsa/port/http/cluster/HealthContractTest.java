@@ -3,13 +3,13 @@ package io.balsa.port.http.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.node.Refusal;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
-import io.balsa.report.health.Speed;
-import io.balsa.report.health.Vitals;
-import io.balsa.node.Refusal;
 import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
+import io.balsa.report.health.Speed;
+import io.balsa.report.health.Vitals;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

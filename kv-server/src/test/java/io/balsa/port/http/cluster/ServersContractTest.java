@@ -3,10 +3,10 @@ package io.balsa.port.http.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.node.Refusal;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
-import io.balsa.node.Refusal;
 import io.balsa.raft.NodeId;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

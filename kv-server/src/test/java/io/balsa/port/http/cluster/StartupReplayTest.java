@@ -2,8 +2,8 @@ package io.balsa.port.http.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.http.InProcessNode;
 import io.balsa.node.NodeStatus;
+import io.balsa.port.http.InProcessNode;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 

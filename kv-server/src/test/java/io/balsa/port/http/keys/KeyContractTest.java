@@ -3,11 +3,11 @@ package io.balsa.port.http.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
-import io.balsa.node.Refusal;
-import io.balsa.node.Uncertainty;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

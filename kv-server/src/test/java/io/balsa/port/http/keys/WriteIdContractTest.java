@@ -3,8 +3,8 @@ package io.balsa.port.http.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.balsa.port.http.TestServer;
 import io.balsa.node.SpaceAlarm;
+import io.balsa.port.http.TestServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

@@ -3,10 +3,10 @@ package io.balsa.port.http.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.node.Refusal;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
-import io.balsa.node.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

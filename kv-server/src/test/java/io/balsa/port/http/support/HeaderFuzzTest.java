@@ -3,11 +3,11 @@ package io.balsa.port.http.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.fuzz.FuzzTest;
-import io.balsa.port.http.server.Refused;
 import io.balsa.kv.Command;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.codec.CommandCodec;
+import io.balsa.port.http.server.Refused;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;

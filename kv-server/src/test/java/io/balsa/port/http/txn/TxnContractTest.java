@@ -4,11 +4,11 @@ import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.node.Refusal;
+import io.balsa.node.SpaceAlarm;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
-import io.balsa.node.Refusal;
-import io.balsa.node.SpaceAlarm;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

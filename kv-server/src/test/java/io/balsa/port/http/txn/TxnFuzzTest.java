@@ -3,9 +3,9 @@ package io.balsa.port.http.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.fuzz.FuzzTest;
-import io.balsa.port.http.server.Refused;
 import io.balsa.kv.Command;
 import io.balsa.kv.codec.CommandCodec;
+import io.balsa.port.http.server.Refused;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.balsa.node.Refusal;
 import io.balsa.port.http.EventReader;
 import io.balsa.port.http.RawConnection;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
-import io.balsa.node.Refusal;
 import io.balsa.port.watch.CheckedWatcher;
 import io.balsa.port.watch.Selection;
 import io.balsa.port.watch.Watch;

@@ -2,8 +2,8 @@ package io.balsa.cli.files.pull;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.balsa.client.KeyValue;
 import io.balsa.base.platform.Sha256;
+import io.balsa.client.KeyValue;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;

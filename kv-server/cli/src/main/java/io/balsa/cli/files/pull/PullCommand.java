@@ -2,13 +2,15 @@ package io.balsa.cli.files.pull;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.balsa.base.arguments.Arguments;
+import io.balsa.base.platform.Platform;
+import io.balsa.base.platform.ProgramFiles;
 import io.balsa.cli.files.FileErrors;
 import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.files.SizeLimit;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.supervisor.OverwriteExit;
-import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.ClusterCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.DurationConverter;
@@ -18,8 +20,6 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.ClientBuilder;
 import io.balsa.client.Consistency;
-import io.balsa.base.platform.Platform;
-import io.balsa.base.platform.ProgramFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

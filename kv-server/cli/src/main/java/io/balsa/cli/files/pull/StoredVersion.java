@@ -2,9 +2,9 @@ package io.balsa.cli.files.pull;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.balsa.base.platform.Renames;
 import io.balsa.cli.files.FileNames;
 import io.balsa.client.KeyValue;
-import io.balsa.base.platform.Renames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;

@@ -2,9 +2,9 @@ package io.balsa.cli.files.pull;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.balsa.cli.files.FileNames;
 import io.balsa.base.platform.FileModes;
 import io.balsa.base.platform.Renames;
+import io.balsa.cli.files.FileNames;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;

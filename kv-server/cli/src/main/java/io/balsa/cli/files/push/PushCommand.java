@@ -1,5 +1,6 @@
 package io.balsa.cli.files.push;
 
+import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.files.FileErrors;
 import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.files.SizeLimit;
@@ -11,7 +12,6 @@ import io.balsa.cli.plan.PlanWriter;
 import io.balsa.cli.plan.PrefixGuard;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.plan.WritePlan;
-import io.balsa.base.arguments.Arguments;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;

@@ -2,13 +2,13 @@ package io.balsa.cli.files.push;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.balsa.port.http.keys.KeyService;
 import io.balsa.cli.files.FileNames;
 import io.balsa.cli.files.FilePrefix;
 import io.balsa.cli.files.SizeLimit;
 import io.balsa.cli.plan.Markers;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
+import io.balsa.port.http.keys.KeyService;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

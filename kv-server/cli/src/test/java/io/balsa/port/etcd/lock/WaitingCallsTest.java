@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.balsa.port.etcd.EtcdClient;
-import io.balsa.port.etcd.EtcdCluster;
 import io.balsa.etcd.proto.CampaignRequest;
 import io.balsa.etcd.proto.KeyValue;
 import io.balsa.etcd.proto.LeaderRequest;
 import io.balsa.etcd.proto.LeaseGrantRequest;
 import io.balsa.etcd.proto.LockRequest;
 import io.balsa.etcd.proto.UnlockRequest;
+import io.balsa.port.etcd.EtcdClient;
+import io.balsa.port.etcd.EtcdCluster;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.rpc.RpcError;

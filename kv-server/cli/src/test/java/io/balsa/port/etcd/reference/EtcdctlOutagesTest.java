@@ -6,12 +6,12 @@ import static io.balsa.port.etcd.Messages.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.balsa.port.etcd.EtcdClient;
-import io.balsa.port.etcd.EtcdCluster;
-import io.balsa.port.etcd.EtcdCluster.Peer;
 import io.balsa.etcd.proto.LeaseGrantRequest;
 import io.balsa.etcd.proto.LeaseRevokeRequest;
 import io.balsa.etcd.proto.LockRequest;
+import io.balsa.port.etcd.EtcdClient;
+import io.balsa.port.etcd.EtcdCluster;
+import io.balsa.port.etcd.EtcdCluster.Peer;
 import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.rpc.StatusCode;
 import io.balsa.testkit.LocalNode;

@@ -2,13 +2,13 @@ package io.balsa.port.etcd.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.port.etcd.EtcdClient;
 import io.balsa.etcd.proto.Event;
 import io.balsa.etcd.proto.WatchCancelRequest;
 import io.balsa.etcd.proto.WatchCreateRequest;
 import io.balsa.etcd.proto.WatchProgressRequest;
 import io.balsa.etcd.proto.WatchRequest;
 import io.balsa.etcd.proto.WatchResponse;
+import io.balsa.port.etcd.EtcdClient;
 import io.balsa.port.etcd.rpc.Methods;
 import java.time.Duration;
 import java.util.ArrayList;
