@@ -1,6 +1,6 @@
 /**
- * The entry points: {@link io.balsa.Main} for the command line, and {@link io.balsa.InProcess} for a server inside
- * another program. {@code TrainingRun} serves the launchers. {@link io.balsa.server.Server} assembles a server.
+ * The entry points: {@link io.balsa.InProcess} for a server inside another program, and, in the module of the command
+ * line, {@code Main} and the launchers' {@code TrainingRun}. {@link io.balsa.server.Server} assembles a server.
  */
 @NullMarked
 package io.balsa;

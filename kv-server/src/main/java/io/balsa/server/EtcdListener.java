@@ -16,7 +16,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.HostAndPort;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the etcd port if it is configured. If it is not, no class of {@code io.balsa.etcd} or protobuf is loaded. */
+/** Opens the etcd port if it is configured. If it is not, no class of that port or of protobuf is loaded. */
 final class EtcdListener {
     private final NodeId id;
     private final @Nullable HostAndPort address;

@@ -11,8 +11,8 @@
  *   <li>Unknown input is rejected, never ignored, because the caller may rely on it as a safeguard.
  *   <li>Every error states whether the write was not applied or has an unknown outcome; see
  *       {@link io.balsa.port.http.support.Problems}.
- *   <li>Services never block. The node replies on the Raft thread, and {@link io.balsa.port.http.server.Exchange#resume} continues
- *       on the event loop.
+ *   <li>Services never block. The node replies on the Raft thread, and {@link io.balsa.port.http.server.Exchange#resume}
+ *       continues on the event loop.
  * </ul>
  */
 @NullMarked
