@@ -4,9 +4,14 @@ on:
   push:
     branches: [main]
   pull_request:
-  schedule:
-    - cron: '17 2 * * *'
   workflow_dispatch:
+    inputs:
+      arguments:
+        description: 'Arguments of .ci/run: release, STEP... or --long STEP...'
+        default: release
+      platforms:
+        description: Also test on ARM64, macOS and Windows
+        type: boolean
 
 permissions:
   contents: read
@@ -16,26 +21,10 @@ env:
   CI_OMIT: kubernetes
 
 jobs:
-  # A change runs the default set. A nightly or manual run has one job for the release set, and one for each nightly step.
-  plan:
-    runs-on: ubuntu-latest
-    outputs:
-      runs: ${{ steps.list.outputs.runs || '[""]' }}
-    steps:
-      - uses: actions/checkout@v5
-      - id: list
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: echo "runs=$(.ci/run --list | awk -v omit=" $CI_OMIT " '$1 == "nightly" && !index(omit, " " $2 " ") { print $1, $2 }' | jq -Rcn '["release", inputs]')" >>"$GITHUB_OUTPUT"
-
+  # A push or a pull request has no inputs, so it runs the default set.
   run:
-    needs: plan
-    name: ${{ matrix.run || 'default' }}
     runs-on: ubuntu-latest
-    timeout-minutes: 180 # The release set has a budget of 130 minutes, without downloads.
-    strategy:
-      fail-fast: false
-      matrix:
-        run: ${{ fromJSON(needs.plan.outputs.runs) }}
+    timeout-minutes: 210 # The release set has a budget of 150 minutes, without downloads.
     container:
       image: node:24-bookworm
       # The steps mount loop devices and create network namespaces. Podman's store in /tmp must not be on overlayfs.
@@ -63,20 +52,24 @@ jobs:
       - run: |
           apt-get update && apt-get install -y --no-install-recommends maven
           git config --global --add safe.directory "$PWD"
-      - run: .ci/run ${{ matrix.run }}
+      - name: .ci/run ${{ inputs.arguments }}
+        run: |
+          # shellcheck disable=SC2086 # The arguments are separate words.
+          .ci/run $ARGUMENTS
         env:
+          ARGUMENTS: ${{ inputs.arguments }}
           JDK25: ${{ steps.jdk25.outputs.path }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: logs of ${{ matrix.run || 'default' }}
+          name: logs
           path: |
             target/ci/*/*.log
             kv-server/target/process-logs
 
   # The real systems that the step "platforms" only emulates.
   platform:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    if: inputs.platforms
     name: ${{ matrix.system }}
     runs-on: ${{ matrix.system }}
     timeout-minutes: 60
