@@ -10,11 +10,11 @@ step_pid=
 
 usage() {
   cat <<'HELP'
-Usage: .ci/run                    run the default set, and stop at the first failure
-       .ci/run release            run the release steps that have not yet passed for this version, then the default set
-       .ci/run nightly [STEP...]  run the nightly set, or these steps: long forms, a new seed, and limits on timing
-       .ci/run STEP...            run these steps; their results count for a release
-       .ci/run --list             list the sets and their steps
+Usage: .ci/run                 run the default set, and stop at the first failure
+       .ci/run release         run the release steps that have not yet passed for this version, then the default set
+       .ci/run STEP...         run these steps; their results count for a release
+       .ci/run --long STEP...  run their long forms, with a new seed and limits on timing; the results do not count
+       .ci/run --list          list the default, release and manual steps
 
 Needs Debian, JDK 17, Maven, git and micromamba. As root, each step installs the packages that it needs. JDK25 is the home
 directory of JDK 25, and CI_SEED replaces the seed. CI_OMIT lists steps that this machine cannot run, separated by spaces.
@@ -82,11 +82,10 @@ plan() {
   local name
   case $* in
     --help | -h) usage && exit ;;
-    --list) list_set default "${DEFAULT[@]}" && list_set release "${RELEASE[@]}" && list_set nightly "${NIGHTLY[@]}" && exit ;;
+    --list) list_set default "${DEFAULT[@]}" && list_set release "${RELEASE[@]}" && list_set manual "${MANUAL[@]}" && exit ;;
     '') CI_SET=default planned=("${DEFAULT[@]}") ;;
     release) CI_SET=release planned=("${RELEASE[@]}" "${DEFAULT[@]}") ;;
-    nightly) CI_SET=nightly planned=("${NIGHTLY[@]}") ;;
-    'nightly '*) CI_SET=nightly planned=("${@:2}") ;;
+    '--long '*) CI_SET=long planned=("${@:2}") ;;
     *) CI_SET=steps planned=("$@") ;;
   esac
   for name in "${planned[@]}"; do
@@ -101,7 +100,7 @@ main() {
   local name seed=1
   plan "$@"
   ledger=target/ci/results-$(sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
-  [[ $CI_SET != nightly ]] || ledger+=-nightly seed=$((SRANDOM << 16))
+  [[ $CI_SET != long ]] || ledger+=-long seed=$((SRANDOM << 16))
   mkdir -p target/ci
   touch "$ledger"
   CI_RESULTS=$(mktemp -d "$PWD/target/ci/$(date +%Y%m%d-%H%M%S)-XXX")

@@ -20,7 +20,8 @@ trap '((BASH_SUBSHELL > 0)) || echo "FAILED: ${BASH_SOURCE[0]}:$LINENO: $BASH_CO
 
 skip() { echo "SKIPPED: $*"; }
 
-is_nightly() { [[ $CI_SET == nightly ]]; }
+# Whether the step was started with .ci/run --long.
+is_long() { [[ $CI_SET == long ]]; }
 
 # retry COMMAND...: for downloads only, never for tests.
 retry() { "$@" || { sleep 5 && "$@"; } || { sleep 30 && "$@"; }; }
