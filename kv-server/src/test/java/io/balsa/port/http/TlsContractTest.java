@@ -10,7 +10,6 @@ import ch.qos.logback.core.read.ListAppender;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.NotAppliedException;
 import io.balsa.port.http.server.HttpConfig;
-import io.balsa.port.http.server.HttpServer;
 import io.balsa.tls.TestAuthority;
 import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
@@ -45,6 +44,8 @@ import org.slf4j.LoggerFactory;
 /** The HTTP port with TLS: who is served, and what is told to whom it is not. */
 @Timeout(60)
 final class TlsContractTest {
+    private static final List<String> LOGGERS = List.of("io.balsa.tls.TlsPort", "io.balsa.http.HttpServer");
+
     private static final String GET = "GET /v1/limits HTTP/1.1\r\nHost: h\r\n\r\n";
     private static final TestAuthority AUTHORITY = new TestAuthority("Test CA");
 
@@ -58,7 +59,7 @@ final class TlsContractTest {
     void listen() throws IOException {
         AUTHORITY.issue("n1", "localhost").write(directory, "n1");
         logged.start();
-        for (Class<?> source : List.of(TlsPort.class, HttpServer.class)) {
+        for (String source : LOGGERS) {
             ((Logger) LoggerFactory.getLogger(source)).addAppender(logged);
         }
     }
@@ -68,7 +69,7 @@ final class TlsContractTest {
         for (int i = opened.size() - 1; i >= 0; i--) {
             opened.get(i).close();
         }
-        for (Class<?> source : List.of(TlsPort.class, HttpServer.class)) {
+        for (String source : LOGGERS) {
             ((Logger) LoggerFactory.getLogger(source)).detachAppender(logged);
         }
     }
