@@ -4,12 +4,8 @@ import io.balsa.benchmarks.FailOvers.Fault;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.BalsaServers.Feature;
 import io.balsa.benchmarks.cluster.EtcdServers;
-import io.balsa.benchmarks.cluster.KafkaServers;
-import io.balsa.benchmarks.cluster.MongoServers;
-import io.balsa.benchmarks.cluster.RedisServers;
 import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.cluster.Shell;
-import io.balsa.benchmarks.cluster.StandaloneRedis;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
 import io.balsa.benchmarks.driver.DriverKind;
@@ -52,7 +48,7 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--systems",
             split = ",",
-            defaultValue = "balsa,etcd,zookeeper,kafka,redis,mongodb",
+            defaultValue = "balsa,etcd,zookeeper",
             description = "Systems to measure. balsa, etcd, zookeeper: Java clients; balsa-wrk, etcd-wrk: puts over"
                     + " plain HTTP/1.1; balsa-other, balsa-other-wrk: see --other-balsa-jar;"
                     + " FILE.jar: that jar's servers and client; balsa-history: with history on;"
@@ -61,9 +57,7 @@ public final class Compare implements Callable<Integer> {
                     + " etcd-light, balsa-etcd-light, balsa-other-etcd-light: a light gRPC client, which also runs"
                     + " the kubernetes workloads;"
                     + " zookeeper-delay-N: with a flushDelay of N ms;"
-                    + " balsa-follower: writes forwarded by one follower; redis-alone:"
-                    + " one unreplicated server that flushes each write; kafka (controllers), redis (with"
-                    + " Sentinel), mongodb: only with --fail-over.")
+                    + " balsa-follower: writes forwarded by one follower.")
     private List<String> systemNames = List.of();
 
     @Option(
@@ -192,7 +186,7 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--java",
             defaultValue = "java",
-            description = "Java executable for the Balsa, ZooKeeper and Kafka servers.")
+            description = "Java executable for the Balsa and ZooKeeper servers.")
     private String java = "java";
 
     @Option(names = "--balsa-jar", defaultValue = "kv-server/target/kv-server.jar", description = "Balsa's server jar.")
@@ -226,12 +220,6 @@ public final class Compare implements Callable<Integer> {
 
     @Option(names = "--zookeeper-heap", defaultValue = "-Xmx1000m", description = "Heap size flag for ZooKeeper.")
     private String zooKeeperHeap = "-Xmx1000m";
-
-    @Option(
-            names = "--kafka-jars",
-            defaultValue = "benchmarks/target/kafka",
-            description = "Directory with Kafka's server jars.")
-    private Path kafkaJars = Path.of("benchmarks/target/kafka");
 
     @Option(
             names = "--etcd-quota-bytes",
@@ -297,12 +285,10 @@ public final class Compare implements Callable<Integer> {
         }
         List<MeasuredSystem> systems = available();
         if (systems.isEmpty()) {
-            console.println("There is nothing to measure."
-                    + (failOvers == 0 ? " Kafka, Redis and MongoDB require --fail-over." : ""));
+            console.println("There is nothing to measure.");
             return EXIT_FAILURE;
         }
-        Settings settings = settings(
-                systems.stream().filter(system -> !system.failOverOnly()).toList());
+        Settings settings = settings(systems);
         Report report = new Report(results, command, Machine.describe(work), versions(systems));
         Rounds loads = new Rounds(settings, results, console);
         for (String workload : workloadNames) {
@@ -328,7 +314,7 @@ public final class Compare implements Callable<Integer> {
             if (!system.usesWrk()) {
                 guarded(system.name() + ", fail-over", () -> breakLeaders(system, failoverRuns));
                 report.write(out);
-                if (!growth.isEmpty() && !system.failOverOnly()) {
+                if (!growth.isEmpty()) {
                     guarded(system.name() + ", growth", () -> growing.run(system, growth));
                     report.write(out);
                 }
@@ -425,9 +411,6 @@ public final class Compare implements Callable<Integer> {
         List<MeasuredSystem> systems = new ArrayList<>();
         for (String name : systemNames) {
             MeasuredSystem system = named(name);
-            if (system.failOverOnly() && failOvers == 0) {
-                continue;
-            }
             String missing = missing(system);
             if (missing == null) {
                 systems.add(system.withFlushDelay(Duration.ofMillis(flushDelayMillis)));
@@ -494,10 +477,6 @@ public final class Compare implements Callable<Integer> {
             case "etcd-light" -> new MeasuredSystem(name, etcd, DriverKind.LIGHT_GRPC);
             case "etcd-wrk" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, true, null);
             case "zookeeper" -> new MeasuredSystem(name, zooKeeper, DriverKind.ZOOKEEPER_ASYNC);
-            case "kafka" -> new MeasuredSystem(name, new KafkaServers(kafkaJars, java), DriverKind.KAFKA_ADMIN);
-            case "redis" -> new MeasuredSystem(name, new RedisServers(), DriverKind.JEDIS);
-            case "redis-alone" -> new MeasuredSystem(name, new StandaloneRedis(), DriverKind.LETTUCE);
-            case "mongodb" -> new MeasuredSystem(name, new MongoServers(), DriverKind.MONGODB_SYNC);
             default -> throw new IllegalArgumentException("unknown system " + name + "; see --help");
         };
     }

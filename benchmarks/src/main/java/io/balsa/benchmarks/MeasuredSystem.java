@@ -40,17 +40,4 @@ record MeasuredSystem(
                 ? this
                 : new MeasuredSystem(name, new SlowDiskServers(servers, delay), driver, usesWrk, jarClient);
     }
-
-    /**
-     * Returns whether the system is measured only with {@code --fail-over}. A throughput comparison would be unfair:
-     * Redis does not flush writes, Kafka's controllers are not meant as a key-value store, and MongoDB's driver needs a
-     * thread per call.
-     */
-    boolean failOverOnly() {
-        return switch (driver) {
-            case JEDIS, KAFKA_ADMIN, MONGODB_SYNC -> true;
-            case BALSA_CLIENT, BALSA_FOLLOWER, JETCD, LIGHT_GRPC, LIGHT_GRPC_ON_BALSA, LETTUCE, ZOOKEEPER_ASYNC ->
-                false;
-        };
-    }
 }

@@ -23,7 +23,6 @@ public final class Cluster implements AutoCloseable {
     private final ServerKind kind;
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
-    private final List<Member> companions = new ArrayList<>();
     private final List<TcpProxy> proxies = new ArrayList<>();
     private final Thread hook = new Thread(this::killAll, "end-cluster");
     private Duration coldStart = Duration.ZERO;
@@ -49,15 +48,11 @@ public final class Cluster implements AutoCloseable {
         Cluster cluster = new Cluster(kind, Files.createTempDirectory(parent.toAbsolutePath(), kind.name() + "-"));
         Runtime.getRuntime().addShutdownHook(cluster.hook);
         try {
-            List<Address> addresses = Address.allocate(kind.members(size), cluster.directory);
+            List<Address> addresses = Address.allocate(size, cluster.directory);
             List<Address> advertised = proxied ? cluster.startProxies(addresses) : addresses;
             for (Address address : addresses) {
                 Files.createDirectories(address.directory());
                 cluster.members.add(new Member(address, kind.prepare(address, advertised, tuning)));
-                List<String> companion = kind.prepareCompanion(address, addresses, tuning);
-                if (!companion.isEmpty()) {
-                    cluster.companions.add(new Member(address, companion));
-                }
             }
             cluster.startAll(tuning);
         } catch (IOException | RuntimeException e) {
@@ -88,9 +83,6 @@ public final class Cluster implements AutoCloseable {
         long begin = System.nanoTime();
         for (Member member : members) {
             member.start();
-        }
-        for (Member companion : companions) {
-            companion.start();
         }
         while (!kind.formCluster(addresses(), tuning)) {
             awaitNextTry(begin);
@@ -149,14 +141,11 @@ public final class Cluster implements AutoCloseable {
         throw new IOException(kind.name() + " has had no leader for " + START_MAX);
     }
 
-    /** Returns the total resource usage of all members and their companion processes. */
+    /** Returns the total resource usage of all members. */
     public Usage usage() throws IOException {
         Usage sum = Usage.NONE;
         for (Member member : members) {
             sum = sum.plus(member.usage());
-        }
-        for (Member companion : companions) {
-            sum = sum.plus(companion.usage());
         }
         return sum;
     }
@@ -174,9 +163,9 @@ public final class Cluster implements AutoCloseable {
         return members.get(member).pid();
     }
 
-    /** Returns whether this member is healthy, as it must be before the next fault. */
+    /** Returns whether this member accepts a write, as it must before the next fault. */
     public boolean serves(int member) {
-        return kind.isHealthy(members.get(member).address, addresses());
+        return kind.write(members.get(member).address);
     }
 
     /** Waits until every member is healthy. */
@@ -229,14 +218,9 @@ public final class Cluster implements AutoCloseable {
     }
 
     private void killAll() {
-        killAll(companions);
-        killAll(members);
-    }
-
-    private static void killAll(List<Member> processes) {
-        for (Member process : processes) {
+        for (Member member : members) {
             try {
-                process.kill();
+                member.kill();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -18,11 +18,6 @@ public interface ServerKind {
     /** Returns the non-default options for the report, or an empty string if there are none. */
     String options(Tuning tuning);
 
-    /** Returns the number of servers to start for a requested cluster size. It is 1 for an unreplicated system. */
-    default int members(int nodes) {
-        return nodes;
-    }
-
     /**
      * Writes what the member needs into its directory, which exists, and returns its command line.
      *
@@ -30,11 +25,6 @@ public interface ServerKind {
      * @param all the addresses at which the members reach each other
      */
     List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException;
-
-    /** Returns the command line of a companion process for the member, or an empty list. Faults do not affect it. */
-    default List<String> prepareCompanion(Address self, List<Address> all, Tuning tuning) throws IOException {
-        return List.of();
-    }
 
     /**
      * Forms a cluster from newly started servers, for systems where that takes a command. Returns whether it succeeded;
@@ -64,9 +54,4 @@ public interface ServerKind {
 
     /** Tries one small write through this member, with a short timeout, and returns whether it was acknowledged. */
     boolean write(Address member);
-
-    /** Returns whether this member is healthy, so that the next fault can be injected. */
-    default boolean isHealthy(Address member, List<Address> all) {
-        return write(member);
-    }
 }

@@ -54,16 +54,6 @@ public record SlowDiskServers(ServerKind servers, Duration delay) implements Ser
     }
 
     @Override
-    public int members(int nodes) {
-        return servers.members(nodes);
-    }
-
-    @Override
-    public List<String> prepareCompanion(Address self, List<Address> all, Tuning tuning) throws IOException {
-        return servers.prepareCompanion(self, all, tuning);
-    }
-
-    @Override
     public boolean formCluster(List<Address> all, Tuning tuning) {
         return servers.formCluster(all, tuning);
     }
@@ -76,10 +66,5 @@ public record SlowDiskServers(ServerKind servers, Duration delay) implements Ser
     @Override
     public boolean transfer(Address leader, Address successor) {
         return servers.transfer(leader, successor);
-    }
-
-    @Override
-    public boolean isHealthy(Address member, List<Address> all) {
-        return servers.isHealthy(member, all);
     }
 }

@@ -3,8 +3,7 @@
  *
  * <p>A {@link io.balsa.benchmarks.cluster.ServerKind} starts one member, finds the leader and tries a write.
  * {@link io.balsa.benchmarks.cluster.Cluster} starts, kills and pauses members, and sums their resource usage from
- * {@code /proc}. A member may have a companion process, such as a Redis sentinel. Every process is killed through its
- * own handle, also when this JVM is interrupted.
+ * {@code /proc}. Every process is killed through its own handle, also when this JVM is interrupted.
  */
 @NullMarked
 package io.balsa.benchmarks.cluster;

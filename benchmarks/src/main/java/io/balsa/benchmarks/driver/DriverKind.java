@@ -10,9 +10,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
-import redis.clients.jedis.HostAndPort;
 
 /** The client libraries and protocols through which the measured systems are accessed. */
 public enum DriverKind {
@@ -88,54 +85,9 @@ public enum DriverKind {
         public Reader openReader(Route route) throws IOException, InterruptedException {
             return zooKeeper(route, NOTHING);
         }
-    },
-    KAFKA_ADMIN {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return new KafkaDriver(route.all(), route.operationTimeoutMillis(), clients, values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return new KafkaDriver(route.all(), route.operationTimeoutMillis(), READERS, NOTHING);
-        }
-    },
-    JEDIS {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return redis(route, clients, values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return redis(route, READERS, NOTHING);
-        }
-    },
-    LETTUCE {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return new LettuceDriver(route.preferred().get(0), values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return new LettuceDriver(route.preferred().get(0), NOTHING);
-        }
-    },
-    MONGODB_SYNC {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return new MongoDriver(route.all(), route.operationTimeoutMillis(), values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return new MongoDriver(route.all(), route.operationTimeoutMillis(), NOTHING);
-        }
     };
 
     private static final Values NOTHING = new Values(0);
-    private static final int READERS = 4;
 
     public abstract Driver open(Route route, int clients, Values values) throws IOException, InterruptedException;
 
@@ -195,15 +147,6 @@ public enum DriverKind {
                 ? servers.stream().map(server -> String.join(",", servers)).toList()
                 : servers;
         return new ZooKeeperDriver(connect, route.sessionTimeoutMillis(), values);
-    }
-
-    /** Opens a driver with two connections per client, because a timed-out call may still occupy one. */
-    private static RedisDriver redis(Route route, int clients, Values values) {
-        Set<HostAndPort> sentinels = route.all().stream()
-                .map(Address::electionHostAndPort)
-                .map(HostAndPort::from)
-                .collect(Collectors.toSet());
-        return new RedisDriver(sentinels, route.operationTimeoutMillis(), 2 * clients, values);
     }
 
     private static List<String> urls(List<Address> servers) {

@@ -163,7 +163,6 @@ public final class Plot {
             case "balsa" -> "#0072b2";
             case "etcd" -> "#d55e00";
             case "zookeeper" -> "#009e73";
-            case "redis" -> "#cc79a7";
             default -> "#999999";
         };
     }

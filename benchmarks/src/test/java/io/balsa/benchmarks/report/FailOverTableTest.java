@@ -12,8 +12,8 @@ final class FailOverTableTest {
 
     @Test
     void aRowHasTheMedianGapAndAllLostWrites() {
-        List<Outage> outages = List.of(outage("redis", 1, 31_000, 7), outage("redis", 2, 33_000, 1));
+        List<Outage> outages = List.of(outage("etcd", 1, 31_000, 7), outage("etcd", 2, 33_000, 1));
         assertThat(FailOverTable.of(outages).toString().replaceAll(" +", " "))
-                .contains("| redis | default | stop | 2 | 32,000 | 31,000 | 33,000 | 32,005 | 2,000 | 8 |");
+                .contains("| etcd | default | stop | 2 | 32,000 | 31,000 | 33,000 | 32,005 | 2,000 | 8 |");
     }
 }
