@@ -12,12 +12,14 @@ import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.HttpTransport.Exchange;
 import io.balsa.client.internal.net.HttpTransport.Reply;
 import io.balsa.client.internal.net.HttpTransport.Request;
+import io.balsa.client.internal.net.HttpTransport.Transfer;
 import io.balsa.client.internal.net.NettyTransport;
 import io.balsa.client.internal.net.PlaintextPolicy;
 import io.balsa.client.internal.net.Tls;
 import io.balsa.client.internal.net.TlsFiles;
 import io.balsa.client.internal.net.TransportException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -370,6 +372,46 @@ final class NettyTransportTest {
                             .isEqualTo(204);
                     assertThat(connection.getInputStream().read()).isEqualTo(-1);
                 }
+            }
+        }
+    }
+
+    /** An attempt that advances is not retried, because the copy would compete with it for a slow link. */
+    @Test
+    void responseAdvancesOnlyWhileItsBytesKeepArriving() throws Exception {
+        try (ServerSocket listener = FakeServer.blackHole();
+                HttpTransport transport = transport(1)) {
+            Exchange exchange = transport.open(Endpoint.parse(FakeServer.url(listener)), put("/slow", "x"));
+            exchange.start();
+            try (Socket connection = listener.accept()) {
+                assertThat(connection.getInputStream().read(new byte[1_024])).isPositive();
+                OutputStream response = connection.getOutputStream();
+                response.write("HTTP/1.1 200 OK\r\nContent-Length: 100000\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                while (exchange.transfer() != Transfer.ADVANCING) {
+                    assertThat(exchange.reply()).isNotDone();
+                    response.write('x');
+                    Thread.sleep(5); // The speed of the link.
+                }
+                Await.until(() -> exchange.transfer() == Transfer.SMALL);
+            }
+        }
+    }
+
+    @Test
+    void largeRequestAdvancesOnlyWhileTheServerReadsIt() throws Exception {
+        try (ServerSocket listener = FakeServer.blackHole();
+                HttpTransport transport = transport(1)) {
+            listener.setReceiveBufferSize(64 << 10);
+            Request large = put("/large", () -> new byte[32 << 20]); // Exceeds the buffers of both sockets.
+            Exchange exchange = transport.open(Endpoint.parse(FakeServer.url(listener)), large);
+            exchange.start();
+            try (Socket connection = listener.accept()) {
+                Await.until(() -> exchange.transfer() == Transfer.LARGE);
+                connection.setSoTimeout(20_000);
+                while (exchange.transfer() != Transfer.ADVANCING) {
+                    connection.getInputStream().skipNBytes(64 << 10);
+                }
+                Await.until(() -> exchange.transfer() == Transfer.LARGE);
             }
         }
     }
