@@ -32,8 +32,8 @@ public final class Compatibility {
             FullDiskCheck.recoverFrom(released, current, work);
             System.out.println("the full data directory was recovered");
         } else {
-            upgrade(released, current, work.resolve("plain"), true);
-            upgrade(released, current, work.resolve("used"), false);
+            upgrade(released, current, work.resolve("plain"), true, Path.of(arguments[2]));
+            upgrade(released, current, work.resolve("used"), false, Path.of(arguments[2]));
         }
     }
 
@@ -53,11 +53,14 @@ public final class Compatibility {
         }
     }
 
-    private static void upgrade(Build released, Build current, Path work, boolean isPlain)
+    private static void upgrade(Build released, Build current, Path work, boolean isPlain, Path releasedJar)
             throws IOException, InterruptedException {
         List<String> violations;
         try (RollingUpgrade upgrade = new RollingUpgrade(released, current, Files.createDirectories(work))) {
             violations = upgrade.run(isPlain);
+            MixedClients.check(releasedJar, upgrade.endpoints());
+            System.out.println(
+                    "the released client worked with the new servers, and shared its recipes with a new client");
         }
         violations.stream().limit(20).forEach(System.out::println);
         if (!violations.isEmpty()) {

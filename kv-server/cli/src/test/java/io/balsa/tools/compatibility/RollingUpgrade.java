@@ -151,6 +151,10 @@ final class RollingUpgrade implements AutoCloseable {
         return violations;
     }
 
+    List<String> endpoints() {
+        return running.values().stream().map(server -> server.http().toString()).toList();
+    }
+
     private int commandVersion() {
         return Integer.parseInt(http.status(server(current, "n1").http()).getOrDefault("commandVersion", "0"));
     }
