@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** No released client violates these rules, so no control shows that they are checked. */
+/** The client does not violate these rules, so only this test shows that they are checked. */
 final class TermsTest {
     @Test
     void termsThatOverlapResumeOrReuseATokenAreReported() {

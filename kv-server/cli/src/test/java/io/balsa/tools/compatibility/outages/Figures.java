@@ -5,7 +5,7 @@ import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What one build's clients have done in one row. */
+/** What the clients have done in one row. */
 final class Figures {
     static final double NO_LIMIT = Double.POSITIVE_INFINITY;
 

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Ten idle instances of one build, each with a cache, a registration and a candidacy in their shared election. A further client,
+ * Ten idle instances, each with a cache, a registration and a candidacy in their shared election. A further client,
  * whose requests are not counted, tries to acquire locks during the fault.
  */
 final class IdleTrial {
@@ -50,49 +50,40 @@ final class IdleTrial {
 
     private double confirmedSeconds = NO_LIMIT;
 
-    private IdleTrial(Row row, Servers servers, ClientBuild build) throws IOException, ReflectiveOperationException {
+    private IdleTrial(Row row, Servers servers) throws IOException {
         this.row = row;
-        prefix = row.name() + "/" + build.name() + "/";
+        prefix = row.name() + "/";
         proxies = servers.newProxies();
         // The deadline ends before a slow leader's response arrives.
-        impatient = build.connect(servers.newProxies().urls(), Duration.ofMillis(1_500));
+        impatient = new Application(servers.newProxies().urls(), Duration.ofMillis(1_500));
         for (int i = 0; i < INSTANCES; i++) {
-            instances.add(build.connect(proxies.urls(), null));
+            instances.add(new Application(proxies.urls(), null));
         }
     }
 
-    static List<Figures> run(Row row, Servers servers, List<ClientBuild> builds) throws Exception {
-        List<IdleTrial> trials = new ArrayList<>();
+    static Figures run(Row row, Servers servers) throws Exception {
+        IdleTrial trial = new IdleTrial(row, servers);
         try {
-            for (ClientBuild build : builds) {
-                trials.add(new IdleTrial(row, servers, build));
-            }
-            start(trials, servers);
+            trial.start(servers);
             servers.begin(row.fault());
-            endure(trials, row.seconds());
+            trial.endure();
             servers.end();
-            recover(trials, servers);
-            return trials.stream().map(trial -> trial.figures).toList();
+            trial.recover(servers);
+            return trial.figures;
         } finally {
-            for (IdleTrial trial : trials) {
-                trial.impatient.close();
-                trial.instances.forEach(Application::close);
-            }
+            trial.impatient.close();
+            trial.instances.forEach(Application::close);
         }
     }
 
-    private static void start(List<IdleTrial> trials, Servers servers) throws IOException, InterruptedException {
+    private void start(Servers servers) throws IOException, InterruptedException {
         for (int i = 0; i < INSTANCES; i++) {
-            for (IdleTrial trial : trials) {
-                trial.instances.get(i).becomeInstance(trial.prefix, "instance" + i, trial.terms::begin);
-            }
+            instances.get(i).becomeInstance(prefix, "instance" + i, terms::begin);
             // Spreads the renewals, so that the fault meets them in every phase.
             TimeUnit.MILLISECONDS.sleep(TTL.toMillis() / 3 / INSTANCES);
         }
         try (BalsaClient operator = servers.operator()) {
-            for (IdleTrial trial : trials) {
-                trial.prepare(operator);
-            }
+            prepare(operator);
         }
     }
 
@@ -105,17 +96,15 @@ final class IdleTrial {
         candidates = entries(operator, "leader");
     }
 
-    private static void endure(List<IdleTrial> trials, int seconds) throws InterruptedException {
-        for (IdleTrial trial : trials) {
-            trial.proxies.requests.clear();
-            trial.proxies.connections.set(0);
-        }
+    private void endure() throws InterruptedException {
+        proxies.requests.clear();
+        proxies.connections.set(0);
         long begin = System.nanoTime();
-        while (Figures.secondsSince(begin) < seconds) {
-            trials.forEach(trial -> trial.step(Figures.secondsSince(begin)));
+        while (Figures.secondsSince(begin) < row.seconds()) {
+            step(Figures.secondsSince(begin));
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        trials.forEach(trial -> trial.recordFault(Figures.secondsSince(begin)));
+        recordFault(Figures.secondsSince(begin));
     }
 
     /** Starts half of the attempts in the first second, while a leader may still accept them, and spreads the others. */
@@ -153,28 +142,23 @@ final class IdleTrial {
     }
 
     /** Watches for more than a TTL, so that every lease that is no longer renewed expires. */
-    private static void recover(List<IdleTrial> trials, Servers servers) throws IOException, InterruptedException {
+    private void recover(Servers servers) throws IOException, InterruptedException {
         try (BalsaClient operator = servers.operator()) {
-            trials.forEach(trial -> operator.put(trial.prefix + "config/after", ""));
+            operator.put(prefix + "config/after", "");
             long back = System.nanoTime(); // A leader is back once it commits writes.
             Build.await("the instances are confirmed again", () -> {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-                for (IdleTrial trial : trials) {
-                    trial.terms.poll();
-                    if (trial.confirmedSeconds == NO_LIMIT && trial.isConfirmed(operator, "after")) {
-                        trial.confirmedSeconds = Figures.secondsSince(back);
-                    }
+                terms.poll();
+                if (confirmedSeconds == NO_LIMIT && isConfirmed(operator, "after")) {
+                    confirmedSeconds = Figures.secondsSince(back);
                 }
                 double seconds = Figures.secondsSince(back);
-                // The control never removes its abandoned entries, so only the last build gets time for that.
                 return seconds > 4 * TTL.toSeconds()
                         || (seconds > TTL.toSeconds() + 1
-                                && trials.stream().allMatch(trial -> trial.confirmedSeconds != NO_LIMIT)
-                                && trials.get(trials.size() - 1)
-                                        .abandoned(operator)
-                                        .isEmpty());
+                                && confirmedSeconds != NO_LIMIT
+                                && abandoned(operator).isEmpty());
             });
-            trials.forEach(trial -> trial.recordRecovery(operator, Figures.secondsSince(back)));
+            recordRecovery(operator, Figures.secondsSince(back));
         }
     }
 

@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** A client that holds a lock and always has a put in flight, without proxies. All builds meet the same elections. */
+/** A client that holds a lock and always has a put in flight, without proxies. */
 final class PutTrial {
     private static final int ROUNDS = 9;
     private static final int PUTS_BETWEEN_STEPS = 300;
 
-    /** The longest median outage, relative to the first build's. */
-    private static final double OUTAGE_RATIO_MAX = 1.1;
+    /** Twice the longest election timeout of the preset {@code lan}. */
+    private static final double MEDIAN_OUTAGE_MILLIS_MAX = 600;
 
     private final Application client;
     private final BooleanSupplier isHeld;
@@ -33,29 +33,27 @@ final class PutTrial {
         writing = CompletableFuture.runAsync(() -> write(name), task -> new Thread(task).start());
     }
 
-    static List<Figures> run(Row row, Servers servers, List<ClientBuild> builds) throws Exception {
-        List<PutTrial> trials = new ArrayList<>();
+    static Figures run(Row row, Servers servers) throws Exception {
+        try (Application client = new Application(servers.urls(), null)) {
+            return new PutTrial(client, row.name()).endure(row.fault(), servers);
+        }
+    }
+
+    private Figures endure(Fault fault, Servers servers) throws Exception {
         try {
-            for (ClientBuild build : builds) {
-                trials.add(new PutTrial(build.connect(servers.urls(), null), row.name() + "/" + build.name()));
-            }
             for (int round = 0; round < ROUNDS; round++) {
                 servers.start();
-                awaitPuts(trials);
-                trials.forEach(trial -> trial.longestNanos.set(0));
-                servers.begin(row.fault());
-                awaitPuts(trials);
-                trials.forEach(
-                        trial -> trial.outageMillis.add(TimeUnit.NANOSECONDS.toMillis(trial.longestNanos.get())));
+                awaitPuts();
+                longestNanos.set(0);
+                servers.begin(fault);
+                awaitPuts();
+                outageMillis.add(TimeUnit.NANOSECONDS.toMillis(longestNanos.get()));
                 servers.end();
             }
-            return trials.stream().map(trial -> trial.figures(trials.get(0))).toList();
+            return figures();
         } finally {
-            for (PutTrial trial : trials) {
-                trial.isStopped = true;
-                trial.writing.join();
-                trial.client.close();
-            }
+            isStopped = true;
+            writing.join();
         }
     }
 
@@ -74,20 +72,16 @@ final class PutTrial {
         }
     }
 
-    private static void awaitPuts(List<PutTrial> trials) throws IOException, InterruptedException {
-        trials.forEach(trial -> trial.puts.set(0));
-        Build.await("puts succeed", () -> trials.stream().allMatch(trial -> trial.puts.get() >= PUTS_BETWEEN_STEPS));
+    private void awaitPuts() throws IOException, InterruptedException {
+        puts.set(0);
+        Build.await("puts succeed", () -> puts.get() >= PUTS_BETWEEN_STEPS);
     }
 
-    private Figures figures(PutTrial control) {
+    private Figures figures() {
         Figures figures = new Figures();
         figures.none("puts that failed", List.copyOf(failures));
         figures.count("locks lost", isHeld.getAsBoolean() ? 0 : 1, 0, "");
-        figures.time(
-                "median outage in milliseconds",
-                medianMillis(),
-                OUTAGE_RATIO_MAX * control.medianMillis(),
-                outageMillis + " compared with " + control.outageMillis);
+        figures.time("median outage in milliseconds", medianMillis(), MEDIAN_OUTAGE_MILLIS_MAX, outageMillis);
         return figures;
     }
 

@@ -54,18 +54,12 @@ record Row(Kind kind, Fault fault, int seconds) {
         return seconds > IdleTrial.TTL.toSeconds();
     }
 
-    /** Returns whether the client of 0.8.0 is certain to exceed a count. */
-    boolean failsTheControl() {
-        return outlastsTtl() && (fault.stopsTheCluster() || fault == Fault.SLOW);
-    }
-
-    /** Runs the clients of all builds at the same time, and returns their figures in the same order. */
-    List<Figures> run(Servers servers, List<ClientBuild> builds) throws Exception {
+    Figures run(Servers servers) throws Exception {
         servers.start();
         return switch (kind) {
-            case IDLE -> IdleTrial.run(this, servers, builds);
-            case WAITER -> WaiterTrial.run(this, servers, builds);
-            case PUT -> PutTrial.run(this, servers, builds);
+            case IDLE -> IdleTrial.run(this, servers);
+            case WAITER -> WaiterTrial.run(this, servers);
+            case PUT -> PutTrial.run(this, servers);
         };
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Ten clients of each build wait with a long TTL, each for its own lock. The locks are released when the fault has begun. */
+/** Ten clients wait with a long TTL, each for its own lock. The locks are released when the fault has begun. */
 final class WaiterTrial {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final int WAITERS = 10;
@@ -19,7 +19,7 @@ final class WaiterTrial {
 
     private WaiterTrial() {}
 
-    static List<Figures> run(Row row, Servers servers, List<ClientBuild> builds) throws Exception {
+    static Figures run(Row row, Servers servers) throws Exception {
         List<String> endpoints = servers.newProxies().urls();
         List<Application> clients = new ArrayList<>();
         List<Long> holders = new ArrayList<>();
@@ -27,17 +27,15 @@ final class WaiterTrial {
         try {
             try (BalsaClient operator = servers.operator()) {
                 for (int i = 0; i < WAITERS; i++) {
-                    for (ClientBuild build : builds) {
-                        String name = row.name() + "/" + clients.size();
-                        var lock = operator.lock(name).ttl(TTL.multipliedBy(10));
-                        holders.add(lock.acquire(TTL).fence());
-                        Application waiter = build.connect(endpoints, null);
-                        clients.add(waiter);
-                        learned.add(waiter.acquire(name, TTL).thenApply(held -> System.nanoTime()));
-                        Build.await(
-                                name + " has a waiter",
-                                () -> !lock.info().orElseThrow().queue().isEmpty());
-                    }
+                    String name = row.name() + "/" + i;
+                    var lock = operator.lock(name).ttl(TTL.multipliedBy(10));
+                    holders.add(lock.acquire(TTL).fence());
+                    Application waiter = new Application(endpoints, null);
+                    clients.add(waiter);
+                    learned.add(waiter.acquire(name, TTL).thenApply(held -> System.nanoTime()));
+                    Build.await(
+                            name + " has a waiter",
+                            () -> !lock.info().orElseThrow().queue().isEmpty());
                     TimeUnit.MILLISECONDS.sleep(STAGGER.toMillis());
                 }
             }
@@ -48,15 +46,10 @@ final class WaiterTrial {
             }
             Build.await("every waiter has its lock", () -> learned.stream().allMatch(CompletableFuture::isDone));
             servers.end();
-            List<Figures> results = new ArrayList<>();
-            for (int build = 0; build < builds.size(); build++) {
-                List<Double> seconds = new ArrayList<>();
-                for (int i = build; i < learned.size(); i += builds.size()) {
-                    seconds.add((learned.get(i).join() - begin) / 1e9);
-                }
-                results.add(figures(seconds.stream().sorted().toList()));
-            }
-            return results;
+            return figures(learned.stream()
+                    .map(nanos -> (nanos.join() - begin) / 1e9)
+                    .sorted()
+                    .toList());
         } finally {
             clients.forEach(Application::close);
         }
