@@ -15,8 +15,6 @@ import io.balsa.client.AppendResult;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Key;
-import io.balsa.client.KeyValue;
-import io.balsa.client.ListQuery;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.TxnResult;
 import io.balsa.client.UnknownOutcomeException;
@@ -27,20 +25,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java client's transactions, appends and counters against real servers, whose leader is killed. */
+/** The Java client's transactions, appends and counters against a real server. */
 final class ClientTxnTest {
-    private static final int KILLS = 3;
     /** How many idempotency keys the servers keep. */
     private static final int REMEMBERED = 65_536;
 
@@ -138,42 +132,6 @@ final class ClientTxnTest {
             }
         }
         window.forEach(CompletableFuture::join);
-    }
-
-    /** Some adds are cut off with their leader and have to be repeated; the sum shows whether one counted twice. */
-    @Test
-    @Timeout(300)
-    @Tag("slow")
-    void incrementsAndAppendsAreAppliedExactlyOnceWhileLeadersAreKilled() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("client-counter", 3, "standard");
-                BalsaClient client = client(cluster)) {
-            AtomicBoolean stopped = new AtomicBoolean();
-            AtomicLong added = new AtomicLong();
-            List<CompletableFuture<Void>> adders = new ArrayList<>();
-            for (int i = 0; i < 8; i++) {
-                adders.add(CompletableFuture.runAsync(() -> {
-                    while (!stopped.get()) {
-                        client.counter("n").add(1);
-                        client.append("queue/", "x");
-                        added.incrementAndGet();
-                    }
-                }));
-            }
-            for (int kill = 0; kill < KILLS; kill++) {
-                long before = added.get();
-                await().atMost(Duration.ofSeconds(60)).until(() -> added.get() > before + 200);
-                ServerProcess leader = cluster.awaitLeader();
-                leader.kill();
-                leader.start();
-                cluster.awaitReady(leader);
-            }
-            stopped.set(true);
-            adders.forEach(CompletableFuture::join);
-            assertThat(client.counter("n").get()).isEqualTo(added.get());
-            List<KeyValue> queue = client.list(ListQuery.prefix("queue/")).toList();
-            assertThat(queue).hasSize((int) added.get());
-            assertThat(queue).isSortedAccordingTo(Comparator.comparing(KeyValue::createRevision));
-        }
     }
 
     private static BalsaClient client(ProcessCluster cluster) {

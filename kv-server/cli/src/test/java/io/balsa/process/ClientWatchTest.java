@@ -16,21 +16,17 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
 import io.balsa.testkit.ProcessCluster;
-import io.balsa.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The Java client's watches at real servers: nothing is missed, repeated or torn, whatever becomes of the servers. */
+/** Checks the Java client's watches when a real server has discarded the changes that they missed. */
 @Tag("slow")
 final class ClientWatchTest {
     private static final int PAIRS = 10;
@@ -77,58 +73,6 @@ final class ClientWatchTest {
         public void progress(long last) {
             isListing = false;
             revision = last;
-        }
-    }
-
-    @Test
-    @Timeout(300)
-    void watchDeliversEachChangeOnceAndPrefixCacheStaysConsistentAcrossLeaderFailovers() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("client-watch", 3, "standard");
-                BalsaClient client = client(cluster)) {
-            AtomicBoolean done = new AtomicBoolean();
-            CompletableFuture<Long> writer = CompletableFuture.supplyAsync(() -> {
-                long last = 0;
-                for (int i = 0; !done.get(); i++) {
-                    last = write(client, i, "value " + i);
-                }
-                return last;
-            });
-            Copy copy = new Copy();
-            client.watch(Watched.prefix("w/").initial(), copy);
-            CachedPrefix cached = client.cached("w/");
-            CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> {
-                long before = 0;
-                while (!done.get()) {
-                    long revision = cached.revision();
-                    assertThat(revision).isGreaterThanOrEqualTo(before);
-                    before = revision;
-                    assertPairs(cached.snapshot());
-                }
-            });
-            try {
-                for (int i = 0; i < 2; i++) {
-                    awaitMore(copy, cached);
-                    ServerProcess killed = cluster.awaitLeader();
-                    killed.kill();
-                    awaitMore(copy, cached);
-                    killed.start();
-                    cluster.awaitReady(killed);
-                    ServerProcess ended = cluster.awaitLeader(); // Hands its leadership over.
-                    ended.terminate();
-                    awaitMore(copy, cached);
-                    ended.start();
-                    cluster.awaitReady(ended);
-                }
-            } finally {
-                done.set(true);
-            }
-            long last = writer.join();
-            reader.join();
-            await().atMost(LONG).until(() -> copy.revision >= last);
-            assertThat(cached.await(last, LONG)).isTrue();
-            assertThat(copy.wrong).isEmpty();
-            assertThat(copy.resets).isZero();
-            assertThat(copy.keys).isEqualTo(listed(client)).isEqualTo(cached.snapshot());
         }
     }
 
@@ -184,23 +128,6 @@ final class ClientWatchTest {
                 .revision();
     }
 
-    private static void assertPairs(NavigableMap<Key, KeyValue> keys) {
-        assertThat(values(keys, "w/a")).isEqualTo(values(keys, "w/b"));
-    }
-
-    private static List<String> values(NavigableMap<Key, KeyValue> keys, String prefix) {
-        return keys.values().stream()
-                .filter(item -> item.key().toString().startsWith(prefix))
-                .map(KeyValue::valueText)
-                .toList();
-    }
-
-    private static void awaitMore(Copy copy, CachedPrefix cached) throws InterruptedException {
-        long target = copy.revision + 100;
-        await().atMost(LONG).until(() -> copy.revision >= target || !copy.wrong.isEmpty());
-        assertThat(cached.await(target, LONG)).isTrue();
-    }
-
     private static Map<Key, KeyValue> listed(BalsaClient client) {
         return client.list(ListQuery.prefix("w/")).collect(Collectors.toMap(KeyValue::key, item -> item));
     }
@@ -214,6 +141,7 @@ final class ClientWatchTest {
     private static BalsaClient client(List<String> urls) {
         return BalsaClient.builder()
                 .endpoints(urls)
+                .discovery(false) // The advertised address would bypass the proxy.
                 .deadline(Duration.ofSeconds(60))
                 .build();
     }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,15 +36,16 @@ final class LeaseTest {
                 paused.pause();
                 ServerProcess successor = cluster.awaitLeader(cluster.othersThan(paused));
                 assertThat(kv.put(successor.http(), "lease", "new-" + round)).isEqualTo(KvHttp.Outcome.APPLIED);
-                List<CompletableFuture<KvHttp.Response>> byLease = new ArrayList<>();
+                List<CompletableFuture<KvHttp.Response>> current = new ArrayList<>();
                 List<CompletableFuture<KvHttp.Response>> stale = new ArrayList<>();
                 for (int i = 0; i < READS; i++) {
-                    byLease.add(kv.get(paused.http(), "lease", "lease"));
+                    current.add(kv.get(paused.http(), "lease", "lease"));
+                    current.add(kv.get(paused.http(), "lease", "linearizable"));
                     stale.add(kv.get(paused.http(), "lease", "stale"));
                 }
                 paused.resume();
-                for (CompletableFuture<KvHttp.Response> read : byLease) {
-                    PauseTest.isNewOrRefused(read, "new-" + round);
+                for (CompletableFuture<KvHttp.Response> read : current) {
+                    assertNewOrRejected(read, "new-" + round);
                 }
                 for (CompletableFuture<KvHttp.Response> read : stale) {
                     oldValues += ("old-" + round).equals(read.get().fields().get("value")) ? 1 : 0;
@@ -54,6 +56,21 @@ final class LeaseTest {
         assertThat(oldValues)
                 .as("the same moments show old values to whoever asks for no more")
                 .isPositive();
+    }
+
+    private static void assertNewOrRejected(CompletableFuture<KvHttp.Response> read, String expected)
+            throws InterruptedException {
+        KvHttp.Response response;
+        try {
+            response = read.get();
+        } catch (ExecutionException noResponse) {
+            return;
+        }
+        if (response.status() == 200) {
+            assertThat(response.fields()).containsEntry("value", expected);
+        } else {
+            assertThat(response.status()).as("%s", response).isIn(429, 503, 504);
+        }
     }
 
     @Test

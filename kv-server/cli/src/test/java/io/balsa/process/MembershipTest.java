@@ -11,7 +11,6 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.PreconditionFailedException;
 import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
-import io.balsa.testkit.Writers;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Servers come, go and lose their disks while clients write. */
+/** Checks what operators see of membership changes and recovery. Jepsen's {@code member} workload changes members under load. */
 @Tag("slow")
 final class MembershipTest {
     private static BalsaClient client(ProcessCluster cluster) {
@@ -54,91 +53,28 @@ final class MembershipTest {
         return last[0];
     }
 
-    private static ServerProcess join(ProcessCluster cluster, String id) throws Exception {
-        ServerProcess joining = cluster.startJoining(id);
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> cluster.kv().status(joining.http()).get("role") != null);
-        try (BalsaClient client = client(cluster)) {
-            client.addMember(id, cluster.raftAddress(id), true, null);
-        }
-        return joining;
-    }
-
     @Test
     @Timeout(300)
-    void aClusterGrowsReplacesAServerAndRemovesItsLeaderUnderLoad() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("grow", 1, "standard")) {
-            join(cluster, "n2");
-            awaitVoters(cluster, "n1", "n2");
-            join(cluster, "n3");
-            assertThat(awaitVoters(cluster, "n1", "n2", "n3").failureTolerance())
-                    .isEqualTo(1);
-            try (Writers writers = Writers.start(cluster, 3)) {
-                writers.awaitApplied(100);
-                join(cluster, "n4");
-                awaitVoters(cluster, "n1", "n2", "n3", "n4");
-                try (BalsaClient client = client(cluster)) {
-                    client.removeMember("n2", null);
-                }
-                ServerProcess removed = cluster.server("n2");
-                await("it learns that it was removed")
-                        .atMost(Duration.ofSeconds(60))
-                        .until(() -> removed.logged().contains("n2 was removed from the cluster, according to n"));
-                cluster.discard(removed);
-                awaitVoters(cluster, "n1", "n3", "n4");
-                writers.awaitApplied(100);
-
-                ServerProcess leader = cluster.awaitLeader();
-                writers.mark();
-                try (BalsaClient client = client(cluster)) {
-                    client.removeMember(leader.id(), null);
-                }
-                double gap = writers.awaitFirstAppliedSinceMark();
-                System.out.printf("from the leader's removal to the next acknowledged write: %.0f ms%n", gap);
-                cluster.discard(leader);
-                cluster.awaitLeader();
-                writers.awaitApplied(100);
-                writers.stop();
-                writers.verify(cluster);
-            }
+    void wipedAndRemovedServersLogWhatHappenedToThem() throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.start("wiped", 3, "standard")) {
+            ServerProcess second = cluster.server("n2");
             try (BalsaClient client = client(cluster)) {
-                assertThat(client.cluster().members()).hasSize(2);
+                client.put("k", "v");
+                cluster.awaitSameRevision();
+                long before = client.cluster().membershipRevision();
+                cluster.wipe(second);
+                second.start();
+                await("the new disk is a learner, and then a voter")
+                        .atMost(Duration.ofSeconds(60))
+                        .until(() -> awaitVoters(cluster, "n1", "n2", "n3").membershipRevision() > before + 1);
+                assertThat(second.logged()).contains("has a different data directory on record");
+
+                client.removeMember("n2", null);
             }
-        }
-    }
-
-    @Test
-    @Timeout(300)
-    void aServerOnAWipedDiskHasNoVoteUntilItHasCaughtUpAgain() throws Exception {
-        try (ProcessCluster cluster = ProcessCluster.start("wiped", 3, "standard");
-                Writers writers = Writers.start(cluster, 3)) {
-            writers.awaitApplied(200);
-            ServerProcess leader = cluster.awaitLeader();
-            ServerProcess wiped = cluster.othersThan(leader).get(0);
-            ServerProcess other = cluster.othersThan(leader).get(1);
-            long before = revision(cluster);
-            cluster.wipe(wiped);
-            wiped.start();
-            awaitVoters(cluster, "n1", "n2", "n3");
-            await("the leader has taken the new disk in, and promoted it")
+            await("it learns that it was removed")
                     .atMost(Duration.ofSeconds(60))
-                    .until(() -> revision(cluster) > before
-                            && awaitVoters(cluster, "n1", "n2", "n3").membershipRevision() > before + 1);
-            assertThat(wiped.logged()).contains("has a different data directory on record");
-            writers.awaitApplied(100);
-            // It counts again: without it there would be no majority now.
-            other.kill();
-            writers.awaitApplied(100);
-            other.start();
-            cluster.awaitReady(other);
-            writers.stop();
-            writers.verify(cluster);
-        }
-    }
-
-    private static long revision(ProcessCluster cluster) {
-        try (BalsaClient client = client(cluster)) {
-            return client.cluster().membershipRevision();
+                    .until(() -> second.logged().contains("n2 was removed from the cluster, according to n"));
+            cluster.discard(second);
         }
     }
 

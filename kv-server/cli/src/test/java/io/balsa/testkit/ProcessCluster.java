@@ -112,11 +112,6 @@ public final class ProcessCluster implements AutoCloseable {
         return server;
     }
 
-    /** Starts a server that waits to be added to this cluster. */
-    public ServerProcess startJoining(String id) throws IOException {
-        return startAnother(id, "--join", "--cluster-id", name);
-    }
-
     public String raftAddress(String id) {
         return "127.0.0.1:" + raftPorts.get(id);
     }
@@ -290,16 +285,6 @@ public final class ProcessCluster implements AutoCloseable {
     /** Blocks traffic from {@code from} to {@code to}. Transport-level replies on that connection still arrive. */
     public void cut(ServerProcess from, ServerProcess to) {
         proxy(from, to).cut(TcpProxy.Direction.FORWARD);
-    }
-
-    /** Blocks all traffic between a server and its peers, in both directions. */
-    public void isolate(ServerProcess server) {
-        for (ServerProcess other : othersThan(server)) {
-            for (TcpProxy proxy : List.of(proxy(server, other), proxy(other, server))) {
-                proxy.cut(TcpProxy.Direction.FORWARD);
-                proxy.cut(TcpProxy.Direction.BACK);
-            }
-        }
     }
 
     public void heal() {

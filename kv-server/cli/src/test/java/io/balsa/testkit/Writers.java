@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -26,8 +25,6 @@ public final class Writers implements AutoCloseable {
     private final KvHttp kv;
     private final List<URI> servers;
     private final History history = new History();
-    private final AtomicLong markNanos = new AtomicLong(Long.MAX_VALUE);
-    private final AtomicLong firstAppliedNanos = new AtomicLong();
     private final LoadThreads threads = new LoadThreads();
     private volatile boolean awaited;
 
@@ -61,12 +58,8 @@ public final class Writers implements AutoCloseable {
     private KvHttp.Outcome write(URI server) {
         History.Register register =
                 history.newRegister(ThreadLocalRandom.current().nextInt(200));
-        long start = System.nanoTime();
         KvHttp.Outcome outcome = kv.create(server, register.key(), register.beginWrite());
         register.endWrite(outcome);
-        if (outcome == KvHttp.Outcome.APPLIED && start - markNanos.get() >= 0) {
-            firstAppliedNanos.compareAndSet(0, System.nanoTime());
-        }
         return outcome;
     }
 
@@ -82,27 +75,6 @@ public final class Writers implements AutoCloseable {
                     return history.acknowledged() >= target;
                 });
         awaited = false;
-    }
-
-    /** Sets the start time for {@link #awaitFirstAppliedSinceMark}. */
-    public void mark() {
-        firstAppliedNanos.set(0);
-        markNanos.set(System.nanoTime());
-    }
-
-    /** Returns the milliseconds from {@link #mark} to the first acknowledgement of a write that began after it. */
-    public double awaitFirstAppliedSinceMark() {
-        await("an acknowledged write")
-                .atMost(Duration.ofSeconds(30))
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> {
-                    threads.rethrow();
-                    return firstAppliedNanos.get() != 0;
-                });
-        double millis = (firstAppliedNanos.get() - markNanos.get()) / 1e6;
-        markNanos.set(Long.MAX_VALUE);
-        return millis;
     }
 
     /** Stops the load, and waits for the requests in flight. */
