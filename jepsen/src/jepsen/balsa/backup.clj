@@ -1,7 +1,7 @@
 (ns jepsen.balsa.backup
   "Treats a backup as a read: the backup must contain every write that was acknowledged before the backup began."
   (:require [jepsen.balsa.kv :as kv])
-  (:import (io.balsa.backup BackupReader)
+  (:import (io.balsa.storage.backup BackupReader)
            (io.balsa.kv.machine StateRecords)
            (java.io ByteArrayInputStream File)
            (java.nio.charset StandardCharsets)
