@@ -5,6 +5,7 @@ import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
@@ -23,6 +24,7 @@ final class InitialListings {
     private static final int PAGES_MAX = 2;
     private static final int PAGE_KEYS_MAX = 500;
     private static final long PAGE_BYTES_MAX = 128 << 10;
+    private static final int PAGE_LOCKS_MAX = (int) (PAGE_BYTES_MAX / LeaseCommand.HOLDER_BYTES_MAX);
     private static final long TIMEOUT_MILLIS = 5_000;
 
     private final Node node;
@@ -81,6 +83,10 @@ final class InitialListings {
         if (selector.kind() == Selection.Kind.LOCK) {
             return new Query.Lock(Key.of(selector.bytes()));
         }
+        if (selector.kind() == Selection.Kind.LOCK_PREFIX) {
+            Key after = watch.lastKey == null ? null : Key.of(watch.lastKey);
+            return new Query.Locks(selector.range(), after, PAGE_LOCKS_MAX, 0);
+        }
         return selector.isPrefix()
                 ? new Query.Page(
                         KeyRange.ofPrefix(selector.bytes()),
@@ -119,9 +125,10 @@ final class InitialListings {
         } else if (page instanceof QueryResult.One one && one.keyValue() != null) {
             deliver(watch, one.keyValue());
         } else if (page instanceof QueryResult.Lock lock && lock.holder() != null) {
-            Holder holder = lock.holder();
-            Change held = Change.ofLock(page.revision(), holder.name(), holder.fence(), holder.value());
-            watch.watcher.changed(new WatchEvent(held, -1), true);
+            deliver(watch, lock.holder(), page.revision());
+        } else if (page instanceof QueryResult.Locks locks) {
+            locks.holders().forEach(holder -> deliver(watch, holder, page.revision()));
+            watch.lastKey = locks.last() == null ? null : locks.last().toBytes();
         }
         if (watch.lastKey == null) {
             watch.selector++;
@@ -138,10 +145,19 @@ final class InitialListings {
     }
 
     private static void deliver(Watch watch, KeyValue item) {
-        byte[] key = item.key().toBytes();
-        boolean alreadyListed = watch.selection.matches(key, 0, key.length, watch.selector); // By an earlier selector.
+        deliverOnce(watch, new Change(item.modRevision(), item.key(), item));
+    }
+
+    private static void deliver(Watch watch, Holder holder, long revision) {
+        deliverOnce(watch, Change.ofLock(revision, holder.name(), holder.fence(), holder.value()));
+    }
+
+    /** Skips what an earlier selector has listed. */
+    private static void deliverOnce(Watch watch, Change change) {
+        byte[] key = change.key().toBytes();
+        boolean alreadyListed = watch.selection.matches(change.lock() != null, key, 0, key.length, watch.selector);
         if (!alreadyListed && watch.phase != Watch.Phase.CLOSED) {
-            watch.watcher.changed(new WatchEvent(new Change(item.modRevision(), item.key(), item), -1), true);
+            watch.watcher.changed(new WatchEvent(change, -1), true);
         }
     }
 }

@@ -11,12 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys, key prefixes and locks that a watch observes. */
+/** The keys, locks and prefixes of either that a watch observes. */
 public final class Selection {
     enum Kind {
         KEY,
         PREFIX,
-        LOCK
+        LOCK,
+        LOCK_PREFIX
     }
 
     /** One key, prefix or lock. An {@code interval} restricts a prefix to the keys in that range. */
@@ -27,7 +28,11 @@ public final class Selection {
         }
 
         boolean isPrefix() {
-            return kind == Kind.PREFIX;
+            return kind == Kind.PREFIX || kind == Kind.LOCK_PREFIX;
+        }
+
+        boolean isOfLocks() {
+            return kind == Kind.LOCK || kind == Kind.LOCK_PREFIX;
         }
 
         KeyRange range() {
@@ -45,6 +50,9 @@ public final class Selection {
                     && Arrays.equals(source, from, from + bytes.length, bytes, 0, bytes.length);
         }
     }
+
+    /** A watch counts as one more for each multiple of this many selectors. */
+    private static final int SELECTORS_PER_WEIGHT = 16;
 
     final List<Selector> selectors = new ArrayList<>(1);
     private final Credential caller;
@@ -68,6 +76,12 @@ public final class Selection {
         locks.forEach(lock -> selectors.add(new Selector(lock, Kind.LOCK)));
     }
 
+    /** Adds the locks whose names have one of these prefixes. Must be called before the selection is watched. */
+    public Selection andLockPrefixes(List<byte[]> prefixes) {
+        prefixes.forEach(prefix -> selectors.add(new Selector(prefix, Kind.LOCK_PREFIX)));
+        return this;
+    }
+
     /** Selects an arbitrary key range, for a watch without an initial listing. */
     public static Selection ofRange(KeyRange range, Credential caller) {
         Selection selection = new Selection(List.of(), List.of(), List.of(), caller);
@@ -86,7 +100,7 @@ public final class Selection {
         return selection;
     }
 
-    /** Returns how many watches this selection counts as: one, and one more for each KiB of long keys and bounds. */
+    /** Returns how many watches this selection counts as: one per 16 selectors, and one for each KiB of long keys and bounds. */
     int weight() {
         int longBytes = 0;
         for (Selector selector : selectors) {
@@ -94,7 +108,7 @@ public final class Selection {
             longBytes += longBytes(selector.bytes);
             longBytes += interval == null ? 0 : longBytes(interval.start()) + longBytes(interval.end());
         }
-        return 1 + (longBytes >> 10);
+        return 1 + (selectors.size() - 1) / SELECTORS_PER_WEIGHT + (longBytes >> 10);
     }
 
     private static int longBytes(byte @Nullable [] bytes) {
@@ -103,9 +117,13 @@ public final class Selection {
 
     /** Returns whether the caller may watch the entire selection. */
     public boolean isAllowed(Access access) {
-        return !access.isAuthEnabled()
-                || selectors.stream()
-                        .allMatch(selector -> access.isPermitted(caller, Role.Permission.WATCH, selector.range()));
+        return !access.isAuthEnabled() || selectors.stream().allMatch(selector -> isAllowed(access, selector));
+    }
+
+    /** A user who may take a lock may also read its holder, and waits for it with a watch. */
+    private boolean isAllowed(Access access, Selector selector) {
+        return access.isPermitted(caller, Role.Permission.WATCH, selector.range())
+                || (selector.isOfLocks() && access.isPermitted(caller, Role.Permission.LOCK, selector.range()));
     }
 
     List<KeyRange> keyRanges() {
@@ -118,7 +136,7 @@ public final class Selection {
 
     private List<KeyRange> ranges(boolean ofLocks) {
         return selectors.stream()
-                .filter(selector -> (selector.kind == Kind.LOCK) == ofLocks)
+                .filter(selector -> selector.isOfLocks() == ofLocks)
                 .map(Selector::range)
                 .toList();
     }
@@ -126,7 +144,7 @@ public final class Selection {
     /** Returns whether the reader's current change is selected. */
     boolean matches(ChangeReader reader) {
         for (Selector selector : selectors) {
-            if ((selector.kind == Kind.LOCK) == reader.isLockChange()
+            if (selector.isOfLocks() == reader.isLockChange()
                     && selector.matches(reader.bytes(), reader.keyFrom(), reader.keyBytes())) {
                 return true;
             }
@@ -134,10 +152,10 @@ public final class Selection {
         return false;
     }
 
-    /** Returns whether one of the first {@code count} selectors matches the key. */
-    boolean matches(byte[] source, int from, int length, int count) {
+    /** Returns whether one of the first {@code count} selectors matches the key, or the lock's name. */
+    boolean matches(boolean isLock, byte[] source, int from, int length, int count) {
         for (int i = 0; i < count; i++) {
-            if (selectors.get(i).kind != Kind.LOCK && selectors.get(i).matches(source, from, length)) {
+            if (selectors.get(i).isOfLocks() == isLock && selectors.get(i).matches(source, from, length)) {
                 return true;
             }
         }

@@ -47,9 +47,14 @@ final class WatchIndex {
         }
     }
 
-    private final Map<Bytes, Set<Watch>> keys = new HashMap<>();
-    private final Map<Bytes, Set<Watch>> locks = new HashMap<>();
-    private final TreeMap<Integer, Map<Bytes, Set<Watch>>> prefixes = new TreeMap<>();
+    /** The watches of keys, or those of locks. */
+    private static final class Names {
+        final Map<Bytes, Set<Watch>> exact = new HashMap<>();
+        final TreeMap<Integer, Map<Bytes, Set<Watch>>> prefixes = new TreeMap<>();
+    }
+
+    private final Names keys = new Names();
+    private final Names locks = new Names();
 
     private final Bytes lookupKey = new Bytes(new byte[0]);
 
@@ -64,27 +69,28 @@ final class WatchIndex {
     void add(Watch watch) {
         for (Selection.Selector selector : watch.selection.selectors) {
             Map<Bytes, Set<Watch>> map = selector.isPrefix()
-                    ? prefixes.computeIfAbsent(selector.bytes().length, length -> new HashMap<>())
-                    : exactMatches(selector);
+                    ? namesOf(selector).prefixes.computeIfAbsent(selector.bytes().length, length -> new HashMap<>())
+                    : namesOf(selector).exact;
             map.computeIfAbsent(new Bytes(selector.bytes()), bytes -> new LinkedHashSet<>(2))
                     .add(watch);
         }
     }
 
-    private Map<Bytes, Set<Watch>> exactMatches(Selection.Selector selector) {
-        return selector.kind() == Selection.Kind.LOCK ? locks : keys;
+    private Names namesOf(Selection.Selector selector) {
+        return selector.isOfLocks() ? locks : keys;
     }
 
     void remove(Watch watch) {
         for (Selection.Selector selector : watch.selection.selectors) {
             int length = selector.bytes().length;
-            Map<Bytes, Set<Watch>> map = selector.isPrefix() ? prefixes.get(length) : exactMatches(selector);
+            Map<Bytes, Set<Watch>> map =
+                    selector.isPrefix() ? namesOf(selector).prefixes.get(length) : namesOf(selector).exact;
             Bytes bytes = new Bytes(selector.bytes());
             Set<Watch> watches = map == null ? null : map.get(bytes);
             if (map != null && watches != null && watches.remove(watch) && watches.isEmpty()) {
                 map.remove(bytes);
                 if (selector.isPrefix() && map.isEmpty()) {
-                    prefixes.remove(length);
+                    namesOf(selector).prefixes.remove(length);
                 }
             }
         }
@@ -92,21 +98,18 @@ final class WatchIndex {
 
     /** Passes each watch that matches the reader's current change to {@code found}, once per matching selector. */
     void find(ChangeReader reader, Consumer<Watch> found) {
-        if (!reader.isLockChange()) {
-            find(reader.bytes(), reader.keyFrom(), reader.keyBytes(), found);
-        } else if (!locks.isEmpty()) {
-            int from = reader.keyFrom();
-            int length = reader.keyBytes();
-            lookupKey.moveTo(reader.bytes(), from, length, hash(0, reader.bytes(), from, from + length));
-            visit(locks.get(lookupKey), found);
-        }
+        find(reader.isLockChange() ? locks : keys, reader.bytes(), reader.keyFrom(), reader.keyBytes(), found);
     }
 
     /** Passes each watch that matches the key to {@code found}, once per matching selector. */
     void find(byte[] source, int from, int length, Consumer<Watch> found) {
+        find(keys, source, from, length, found);
+    }
+
+    private void find(Names names, byte[] source, int from, int length, Consumer<Watch> found) {
         int hash = 0;
         int hashed = 0;
-        for (Map.Entry<Integer, Map<Bytes, Set<Watch>>> entry : prefixes.entrySet()) {
+        for (Map.Entry<Integer, Map<Bytes, Set<Watch>>> entry : names.prefixes.entrySet()) {
             int prefixBytes = entry.getKey();
             if (prefixBytes > length) {
                 break;
@@ -116,9 +119,9 @@ final class WatchIndex {
             lookupKey.moveTo(source, from, prefixBytes, hash);
             visit(entry.getValue().get(lookupKey), found);
         }
-        if (!keys.isEmpty()) {
+        if (!names.exact.isEmpty()) {
             lookupKey.moveTo(source, from, length, hash(hash, source, from + hashed, from + length));
-            visit(keys.get(lookupKey), found);
+            visit(names.exact.get(lookupKey), found);
         }
     }
 

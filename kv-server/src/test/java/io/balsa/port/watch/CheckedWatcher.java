@@ -148,7 +148,7 @@ public final class CheckedWatcher implements Watcher {
     }
 
     private boolean isSelected(Key key) {
-        return selection.matches(key.toBytes(), 0, key.length(), selection.selectors.size());
+        return selection.matches(false, key.toBytes(), 0, key.length(), selection.selectors.size());
     }
 
     private void apply(Key key, @Nullable KeyValue now) {

@@ -14,7 +14,7 @@ public final class Parameters {
     private static final Parameters NONE = new Parameters(Map.of());
     private static final int SHOWN_MAX = 64;
     /** The limit on the parameters of a query, which is more than any route accepts. */
-    private static final int COUNT_MAX = 64;
+    private static final int COUNT_MAX = 128;
 
     private final Map<String, List<byte[]>> values;
 

@@ -34,13 +34,14 @@ import org.jspecify.annotations.Nullable;
 /** {@code /v1/watch}: delivers changes to keys and locks. */
 public final class WatchService implements Service {
     /** The maximum total number of keys, prefixes and locks in one watch. */
-    public static final int SELECTORS_MAX = 16;
+    public static final int SELECTORS_MAX = 64;
 
     public static final long WAIT_MILLIS_MAX = 60_000;
 
     private static final Parameter PREFIX = new Parameter("prefix");
     private static final Parameter KEY = new Parameter("key");
     private static final Parameter LOCK = new Parameter("lock");
+    private static final Parameter LOCK_PREFIX = new Parameter("lockPrefix");
     private static final Parameter FROM = new Parameter("from");
     private static final Parameter INITIAL = new Parameter("initial");
     private static final Parameter PREVIOUS = new Parameter("previous");
@@ -70,8 +71,8 @@ public final class WatchService implements Service {
         routes.every(WatchLoop.TICK_MILLIS, loop::tick);
         routes.get("/v1/watch", exchange -> watch(exchange, loop))
                 .requires(RoutePermission.WATCH)
-                .parameters(PREFIX, KEY, LOCK, FROM, INITIAL, PREVIOUS, WAIT)
-                .repeats(PREFIX, KEY, LOCK);
+                .parameters(PREFIX, KEY, LOCK, LOCK_PREFIX, FROM, INITIAL, PREVIOUS, WAIT)
+                .repeats(PREFIX, KEY, LOCK, LOCK_PREFIX);
     }
 
     private void watch(Exchange exchange, WatchLoop loop) {
@@ -153,19 +154,22 @@ public final class WatchService implements Service {
         List<byte[]> keys = parameters.all(KEY);
         List<byte[]> prefixes = parameters.all(PREFIX);
         List<byte[]> locks = parameters.all(LOCK);
-        if (keys.size() + prefixes.size() + locks.size() > SELECTORS_MAX) {
+        List<byte[]> lockPrefixes = parameters.all(LOCK_PREFIX);
+        int selectors = keys.size() + prefixes.size() + locks.size() + lockPrefixes.size();
+        if (selectors > SELECTORS_MAX) {
             throw new Refused(Problem.badRequest("a watch can select at most " + SELECTORS_MAX
                     + " keys, prefixes and locks; open another watch for the rest"));
         }
         keys.forEach(KeyService::key);
         locks.forEach(LeaseParameters::lockName);
+        lockPrefixes.stream().filter(prefix -> prefix.length > 0).forEach(LeaseParameters::lockName);
         for (byte[] prefix : prefixes) {
             if (prefix.length > Key.BYTES_MAX) {
                 throw new Refused(Problem.tooLarge("the parameter 'prefix'", Key.BYTES_MAX, prefix.length));
             }
         }
-        boolean all = keys.isEmpty() && prefixes.isEmpty() && locks.isEmpty();
-        return new Selection(keys, all ? List.of(new byte[0]) : prefixes, locks, caller);
+        return new Selection(keys, selectors == 0 ? List.of(new byte[0]) : prefixes, locks, caller)
+                .andLockPrefixes(lockPrefixes);
     }
 
     /**

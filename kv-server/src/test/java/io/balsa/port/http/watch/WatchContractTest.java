@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -151,6 +152,35 @@ class WatchContractTest {
         server.node.advanceLeaseTime(2_010);
     }
 
+    @Test
+    void lockPrefixWatchListsEachHolderOnceAndThenReportsChanges() {
+        byte[] body = utf8("{\"ttl\":\"2s\",\"value\":\"n7\"}");
+        List<String> names =
+                IntStream.range(1_000, 1_300).mapToObj(i -> "part/" + i).toList();
+        names.forEach(name -> server.send("POST", "/v1/locks/" + name, body));
+        server.send("POST", "/v1/locks/party", body);
+        put("part/key", "is no lock");
+        try (EventReader events = new EventReader(server, "/v1/watch?lockPrefix=part/&lock=part/1000&initial")) {
+            for (String name : names) {
+                JsonNode held = data(events);
+                assertThat(List.of("type", "name", "value"))
+                        .map(field -> held.path(field).asText())
+                        .containsExactly("lock", name, "n7");
+            }
+            assertThat(events.next(1).get(0)).startsWith("progress ");
+            server.send("POST", "/v1/locks/other", body);
+            put("part/key", "still none");
+            long fence = server.send("POST", "/v1/locks/part/new", body)
+                    .json()
+                    .path("fence")
+                    .asLong();
+            server.send("DELETE", "/v1/locks/part/new?fence=" + fence, null);
+            assertThat(data(events).path("fence").asLong()).isEqualTo(fence);
+            assertThat(data(events).path("fence").asLong()).isZero();
+        }
+        server.node.advanceLeaseTime(2_010);
+    }
+
     private static JsonNode data(EventReader events) {
         return Objects.requireNonNull(events.next()).data();
     }
@@ -232,9 +262,9 @@ class WatchContractTest {
 
     @Test
     void invalidWatchParametersAreRejected() {
-        String seventeen = "/v1/watch?" + "key=a&".repeat(16) + "prefix=b";
+        String tooMany = "/v1/watch?" + "key=a&".repeat(64) + "prefix=b";
         for (String target : List.of(
-                seventeen,
+                tooMany,
                 "/v1/watch?key=",
                 "/v1/watch?from=-1",
                 "/v1/watch?from=x",
@@ -245,7 +275,7 @@ class WatchContractTest {
             assertThat(server.get(target).status()).as(target).isEqualTo(400);
         }
         assertThat(server.get("/v1/watch?prefix=" + "a".repeat(4_097)).status()).isEqualTo(413);
-        assertThat(server.get(seventeen.replace("&prefix=b", "&wait=10ms")).status())
+        assertThat(server.get(tooMany.replace("&prefix=b", "&wait=10ms")).status())
                 .isEqualTo(200);
     }
 
