@@ -215,6 +215,16 @@ public final class Access {
         return ranges;
     }
 
+    /** Returns the number of grants in the user's roles. */
+    public int grantCount(String user) {
+        int count = 0;
+        for (String name : rolesOf(user)) {
+            Role role = role(name);
+            count += role == null ? 0 : role.grants().size();
+        }
+        return count;
+    }
+
     public Access withAuthEnabled(boolean enabled, boolean explicitlyOff) {
         return enabled == authEnabled && explicitlyOff == turnedOff
                 ? this

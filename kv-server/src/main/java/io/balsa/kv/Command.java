@@ -46,6 +46,11 @@ public sealed interface Command
                 || (command instanceof Txn txn && !txn.isSmall());
     }
 
+    /** Returns whether this command, without any wrapper, renews leases. Renewals overtake other writes. */
+    default boolean isRenewal() {
+        return this instanceof LeaseCommand.KeepAlive || this instanceof LeaseCommand.KeepAliveAll;
+    }
+
     /** Returns the oldest command version that supports every part of this command; see {@code CommandCodec}. */
     default int version() {
         return CommandVersions.INITIAL;

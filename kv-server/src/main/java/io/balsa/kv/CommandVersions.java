@@ -71,6 +71,9 @@ public final class CommandVersions {
     /** {@link LeaseCommand.StepDown}. */
     public static final int STEP_DOWN = 10;
 
+    /** {@link LeaseCommand.KeepAliveAll}. */
+    public static final int COMBINED_RENEWALS = 11;
+
     /**
      * The version that every server supports. A cluster starts at {@link #INITIAL}, or at the version of its stored data,
      * and its first leader raises it to this one.
@@ -78,7 +81,7 @@ public final class CommandVersions {
     public static final int FLOOR = 10;
 
     /** The newest version that this build supports. */
-    public static final int NEWEST = 10;
+    public static final int NEWEST = 11;
 
     private CommandVersions() {}
 }

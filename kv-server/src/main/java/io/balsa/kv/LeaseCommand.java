@@ -1,6 +1,7 @@
 package io.balsa.kv;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * A {@link Command} for leases and locks. A lease that is not renewed within its TTL expires, which deletes its keys.
@@ -111,6 +112,32 @@ public sealed interface LeaseCommand extends Command {
         }
     }
 
+    /**
+     * Renews several native leases, each as a {@link KeepAlive} of the same caller would. One that fails does not affect
+     * the others; see {@link Outcome.Renewed}.
+     */
+    record KeepAliveAll(List<Long> leases) implements LeaseCommand {
+        public static final int SIZE_MAX = 1_024;
+
+        public KeepAliveAll {
+            leases = List.copyOf(leases);
+            if (leases.isEmpty() || leases.size() > SIZE_MAX) {
+                throw new IllegalArgumentException(
+                        "one command renews 1 to " + SIZE_MAX + " leases, got " + leases.size());
+            }
+        }
+
+        @Override
+        public int version() {
+            return CommandVersions.COMBINED_RENEWALS;
+        }
+
+        @Override
+        public <R> R accept(LeaseHandler<R> handler) {
+            return handler.onKeepAliveAll(this);
+        }
+    }
+
     /** Revokes a lease, which deletes its keys and removes it from its lock's queue. */
     record Revoke(long lease, LeaseKind kind) implements LeaseCommand {
         public Revoke(long lease) {
@@ -210,6 +237,8 @@ public sealed interface LeaseCommand extends Command {
         R onGrantEtcd(GrantEtcd grant);
 
         R onKeepAlive(KeepAlive keepAlive);
+
+        R onKeepAliveAll(KeepAliveAll keepAlive);
 
         R onRevoke(Revoke revoke);
 

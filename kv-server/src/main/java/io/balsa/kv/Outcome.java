@@ -45,6 +45,14 @@ public sealed interface Outcome {
     /** A lease was created or renewed, or a lock was acquired. For a lock, {@code lease} is the fencing token. */
     record Granted(long revision, long lease, long ttlMillis) implements Outcome {}
 
+    /**
+     * Several leases were to be renewed.
+     *
+     * @param ttlMillis the TTL of each, in the command's order. It is 0 if the renewal is not confirmed; a renewal of that
+     *     lease alone tells why
+     */
+    record Renewed(long revision, List<Long> ttlMillis) implements Outcome {}
+
     /** A new lease joined a lock's queue. It acquires the lock when all leases before it have left. */
     record Waiting(long revision, long lease, long ttlMillis) implements Outcome {}
 

@@ -264,7 +264,10 @@ final class AccessWorkload {
             case 1 ->
                 new Command.WithLease(lease, 0, new Command.Put(key, ByteBuffer.allocate(1), Precondition.NONE, false));
             case 2 -> new LeaseCommand.Revoke(lease);
-            default -> new LeaseCommand.KeepAlive(lease, 0);
+            default ->
+                simulation.allows(Feature.COMBINED_RENEWALS) && random.nextBoolean()
+                        ? new LeaseCommand.KeepAliveAll(List.of(lease - 1, lease, lease + 1))
+                        : new LeaseCommand.KeepAlive(lease, 0);
         };
         client.write(
                 new Command.Authenticated(token(), command),

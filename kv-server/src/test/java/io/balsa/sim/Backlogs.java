@@ -73,7 +73,10 @@ final class Backlogs {
         }
         long pauseMicros = random.nextInt(8) == 0 ? 1_100_000 : random.nextLong(500_000);
         simulation.scheduler.in(pauseMicros, () -> renew(server, process, lease, remaining - 1));
-        ByteBuffer command = simulation.encode(new LeaseCommand.KeepAlive(lease, 0));
+        ByteBuffer command = simulation.encode(
+                simulation.allows(Feature.COMBINED_RENEWALS) && random.nextBoolean()
+                        ? new LeaseCommand.KeepAliveAll(List.of(lease, lease - 1, lease + 1))
+                        : new LeaseCommand.KeepAlive(lease, 0));
         server.receive(loop -> {
             List<Renewal> proposed = new ArrayList<>();
             long before = process.raft.lastLog().index();
@@ -98,6 +101,12 @@ final class Backlogs {
         });
     }
 
+    private static boolean renewsFirstLease(Outcome outcome) {
+        return outcome instanceof Outcome.Granted
+                || (outcome instanceof Outcome.Renewed renewed
+                        && renewed.ttlMillis().get(0) > 0);
+    }
+
     void turnEnded(SimulatedServer server, SimulatedServer.Incarnation process) {
         open.replaceAll((renewal, turns) -> {
             long index = renewal.id().index();
@@ -105,7 +114,7 @@ final class Backlogs {
                     || server.diverged()
                     || process.raft.commitIndex() < index
                     || !simulation.committed.entry(index).id().equals(renewal.id())
-                    || !(simulation.committed.outcome(index) instanceof Outcome.Granted)) {
+                    || !renewsFirstLease(simulation.committed.outcome(index))) {
                 return turns;
             }
             require(

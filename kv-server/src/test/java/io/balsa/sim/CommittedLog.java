@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,8 +197,16 @@ final class CommittedLog {
                 committed.outcome());
     }
 
-    /** Returns whether the outcome of a renewal differs only by an earlier revision. */
+    /** Returns whether the outcome of a renewal differs only by an earlier revision, or by confirming fewer leases. */
     private static boolean isEarlyRenewal(Committed committed, Outcome outcome) {
+        if (outcome instanceof Outcome.Renewed early && committed.outcome() instanceof Outcome.Renewed applied) {
+            List<Long> ttls = early.ttlMillis();
+            return early.revision() <= applied.revision()
+                    && ttls.size() == applied.ttlMillis().size()
+                    && IntStream.range(0, ttls.size())
+                            .allMatch(i -> ttls.get(i) == 0
+                                    || ttls.get(i).equals(applied.ttlMillis().get(i)));
+        }
         return commandOf(committed.entry()) instanceof LeaseCommand.KeepAlive
                 && committed.outcome() instanceof Outcome.Granted expected
                 && outcome.revision() < expected.revision()

@@ -56,7 +56,10 @@ enum Feature {
     STEP_DOWN,
 
     /** The leader sends commit notices; see {@link CommitNoticeInvariants}. */
-    COMMIT_NOTICES;
+    COMMIT_NOTICES,
+
+    /** Several leases are renewed by one command. */
+    COMBINED_RENEWALS;
 
     static final Set<Feature> ALL = Set.of(values());
 }

@@ -94,6 +94,9 @@ final class LeaseHolder {
                         new Command.WithLease(0, ttlMillis, put(null)),
                         outcome -> onGranted(((Outcome.Written) outcome).modRevision(), true, ttlMillis, sentMicros));
             }
+        } else if (renewals > 0 && simulation.allows(Feature.COMBINED_RENEWALS) && random.nextInt(3) == 0) {
+            renewals--;
+            renewWithOthers(held, sentMicros);
         } else if (renewals-- > 0) {
             send(renewal(held), outcome -> {
                 if (outcome instanceof Outcome.Granted) { // A put does not renew the lease.
@@ -111,6 +114,22 @@ final class LeaseHolder {
                 start();
             }
         }
+    }
+
+    /** Renews the lease between two that do not exist, and an abandoned one if there is any. */
+    private void renewWithOthers(Grant held, long sentMicros) {
+        List<Grant> renewed = grants.isEmpty() ? List.of(held) : List.of(grants.get(0), held);
+        List<Long> leases = new ArrayList<>(List.of(Long.MAX_VALUE));
+        renewed.forEach(grant -> leases.add(grant.lease));
+        leases.add(Long.MAX_VALUE - 1);
+        send(new LeaseCommand.KeepAliveAll(leases), outcome -> {
+            for (int i = 0; outcome instanceof Outcome.Renewed result && i < renewed.size(); i++) {
+                if (result.ttlMillis().get(i + 1) > 0) {
+                    renewed.get(i).renewedMicros = sentMicros;
+                    simulation.count("lease renewed with others");
+                }
+            }
+        });
     }
 
     private void onGranted(long lease, boolean isKeyTtl, long ttlMillis, long sentMicros) {

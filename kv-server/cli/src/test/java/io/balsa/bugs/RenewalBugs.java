@@ -10,6 +10,7 @@ final class RenewalBugs {
     private static final String FORECAST = "kv/machine/RenewalForecast.java";
     private static final String CATEGORY = "early renewals";
     private static final long FIRST_SEED = 960_000_000;
+    private static final long COMBINED_SEED = 14_000_000_000L;
 
     private RenewalBugs() {}
 
@@ -24,6 +25,12 @@ final class RenewalBugs {
                 simulated("an early renewal ignores elapsed time", CATEGORY, "OutcomesFollowTheLog")
                         .from(FIRST_SEED)
                         .by(FORECAST, "hasBegun ? 0 : elapsed.millis()", "0"),
+                simulated("a combined renewal ignores the caller's permissions", CATEGORY, "OutcomesFollowTheLog")
+                        .from(COMBINED_SEED)
+                        .by("kv/machine/Leases.java", "isPermitted.test(renewal) ?", "true ?"),
+                simulated("an early combined renewal confirms every lease", CATEGORY, "OutcomesFollowTheLog")
+                        .from(COMBINED_SEED)
+                        .by(FORECAST, "granted.ttlMillis() : 0L", "granted.ttlMillis() : 1_000L"),
                 ignoring("a revocation", "revokedLease", "!isApplied(earlier.revokeIndex)", "false"),
                 ignoring("that a lease ends with its key", "leaseThatEndsWithItsKey", "lease.createdForKey()", "false"),
                 ignoring(
@@ -34,8 +41,8 @@ final class RenewalBugs {
                 ignoring(
                         "its idempotency key",
                         "reusedIdempotencyKey",
-                        "CommandCodec.idempotencyKey(encoded) == null",
-                        "true"),
+                        "CommandCodec.idempotencyKey(encoded) != null",
+                        "false"),
                 ignoring("the caller's permissions", "callerWithoutPermission", "!isPermitted.test(command)", "false"),
                 ignoring("an access change", "callerThatLosesItsRole", "!isApplied(accessChangeIndex)", "false"),
                 ignoring("the start of stricter rules", "callerThatStricterRulesDeny", "!rules.corrected()", "false"),

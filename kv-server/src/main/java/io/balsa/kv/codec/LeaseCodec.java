@@ -1,9 +1,12 @@
 package io.balsa.kv.codec;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.MalformedCommandException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Encodes the body of a {@link LeaseCommand}.
@@ -18,6 +21,7 @@ import java.nio.ByteBuffer;
  *   kind:1 = 32  KeepAlive of an etcd lease, as 12
  *   kind:1 = 33  End of an etcd lease, as 13
  *   kind:1 = 49  StepDown   nameLength:2 | name | fence:8
+ *   kind:1 = 50  KeepAliveAll  count:2 | lease:8 for each
  * </pre>
  */
 final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
@@ -30,6 +34,7 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
     private static final byte KEEP_ALIVE_ETCD = 32;
     private static final byte REVOKE_ETCD = 33;
     private static final byte STEP_DOWN = 49;
+    private static final byte KEEP_ALIVE_ALL = 50;
 
     private final byte[] head;
 
@@ -57,6 +62,30 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
         return begin(keepAlive.kind() == LeaseKind.ETCD ? KEEP_ALIVE_ETCD : KEEP_ALIVE, 16)
                 .putLong(keepAlive.lease())
                 .putLong(keepAlive.waitMillis());
+    }
+
+    @Override
+    public ByteBuffer onKeepAliveAll(LeaseCommand.KeepAliveAll keepAlive) {
+        return writeNumbers(keepAlive.leases(), begin(KEEP_ALIVE_ALL, numbersBytes(keepAlive.leases())));
+    }
+
+    static int numbersBytes(List<Long> numbers) {
+        return 2 + 8 * numbers.size();
+    }
+
+    @CanIgnoreReturnValue
+    static ByteBuffer writeNumbers(List<Long> numbers, ByteBuffer out) {
+        out.putShort((short) numbers.size());
+        numbers.forEach(out::putLong);
+        return out;
+    }
+
+    static List<Long> readNumbers(ByteBuffer in) {
+        List<Long> numbers = new ArrayList<>();
+        for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
+            numbers.add(in.getLong());
+        }
+        return numbers;
     }
 
     @Override
@@ -98,6 +127,7 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
             case GRANT_ETCD -> new LeaseCommand.GrantEtcd(in.getLong(), in.getLong());
             case KEEP_ALIVE -> new LeaseCommand.KeepAlive(in.getLong(), in.getLong(), LeaseKind.NATIVE);
             case KEEP_ALIVE_ETCD -> new LeaseCommand.KeepAlive(in.getLong(), in.getLong(), LeaseKind.ETCD);
+            case KEEP_ALIVE_ALL -> new LeaseCommand.KeepAliveAll(readNumbers(in));
             case REVOKE -> new LeaseCommand.Revoke(in.getLong(), LeaseKind.NATIVE);
             case REVOKE_ETCD -> new LeaseCommand.Revoke(in.getLong(), LeaseKind.ETCD);
             case ACQUIRE ->

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
  *   kind 20  LeaseExists    lease:8
  *   kind 23  SteppingDown   lease:8
  *   kind 24  NoWaiter       fence:8
+ *   kind 25  Renewed        count:2 | ttlMillis:8 for each
  * </pre>
  */
 final class LeaseOutcomeCodec {
@@ -30,6 +31,7 @@ final class LeaseOutcomeCodec {
     private static final byte LEASE_EXISTS = 20;
     private static final byte STEPPING_DOWN = 23;
     private static final byte NO_WAITER = 24;
+    private static final byte RENEWED = 25;
 
     private LeaseOutcomeCodec() {}
 
@@ -40,6 +42,9 @@ final class LeaseOutcomeCodec {
     static int bytes(Outcome outcome) {
         if (outcome instanceof Outcome.LockHeld held) {
             return 8 + held.value().remaining();
+        }
+        if (outcome instanceof Outcome.Renewed renewed) {
+            return LeaseCodec.numbersBytes(renewed.ttlMillis());
         }
         if (outcome instanceof Outcome.LeasesFull) {
             return 9;
@@ -80,6 +85,8 @@ final class LeaseOutcomeCodec {
             begin(STEPPING_DOWN, outcome, out).putLong(asked.lease());
         } else if (outcome instanceof Outcome.NoWaiter alone) {
             begin(NO_WAITER, outcome, out).putLong(alone.fence());
+        } else if (outcome instanceof Outcome.Renewed renewed) {
+            LeaseCodec.writeNumbers(renewed.ttlMillis(), begin(RENEWED, outcome, out));
         } else {
             throw new AssertionError("no format for " + outcome);
         }
@@ -107,6 +114,7 @@ final class LeaseOutcomeCodec {
             case LEASE_EXISTS -> new Outcome.LeaseExists(revision, in.getLong());
             case STEPPING_DOWN -> new Outcome.SteppingDown(revision, in.getLong());
             case NO_WAITER -> new Outcome.NoWaiter(revision, in.getLong());
+            case RENEWED -> new Outcome.Renewed(revision, LeaseCodec.readNumbers(in));
             default -> throw new AssertionError("unknown stored outcome type " + kind);
         };
     }

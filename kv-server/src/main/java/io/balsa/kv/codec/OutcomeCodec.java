@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *              kind 7  Transacted            succeeded:1 | results (TxnCodec)
  *              kind 8  NotANumber            overflows:1 | key, to the end
  *              kind 9  AnswerTooLarge        bytesMax:4
- *              kind 10 to 16, 20             leases and locks (LeaseOutcomeCodec)
+ *              kind 10 to 16, 20, 23 to 25   leases and locks (LeaseOutcomeCodec)
  *              kind 17 HistoryChanged        enabled:1 | the seven numbers of HistoryStatus, 8 each
  *              kind 18 FutureRevision
  *              kind 19 Compacted             oldest:8

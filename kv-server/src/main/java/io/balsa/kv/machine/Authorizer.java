@@ -213,6 +213,11 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     }
 
     @Override
+    public Boolean onKeepAliveAll(LeaseCommand.KeepAliveAll keepAlive) {
+        return true; // Each renewal is checked when it is applied.
+    }
+
+    @Override
     public Boolean onRevoke(LeaseCommand.Revoke revoke) {
         return mayRenewOrRevoke(revoke.lease());
     }

@@ -222,12 +222,14 @@ public final class KvStateMachine {
 
     /** Returns a denial if the caller is not authorized for the command, and otherwise null. */
     private Outcome.@Nullable Denied denial(Command.Authenticated authenticated) {
+        String user = access.current().userOf(authenticated.caller());
+        return mayRun(user, authenticated.command()) ? null : new Outcome.Denied(revision.last(), user != null);
+    }
+
+    private boolean mayRun(@Nullable String user, Command command) {
         Access accessSnapshot = access.current();
-        String user = accessSnapshot.userOf(authenticated.caller());
-        boolean permitted = !accessSnapshot.isAuthEnabled()
-                || (user != null
-                        && authenticated.command().accept(new Authorizer(accessSnapshot, user, leaseTable, rules)));
-        return permitted ? null : new Outcome.Denied(revision.last(), user != null);
+        return !accessSnapshot.isAuthEnabled()
+                || (user != null && command.accept(new Authorizer(accessSnapshot, user, leaseTable, rules)));
     }
 
     /** Returns the users, roles and tokens as of the last applied entry. Thread-safe. */
@@ -483,8 +485,20 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onLease(LeaseCommand command) {
-            return command.accept(
-                    new Leases(leaseTable, locks, keys, revision, statistics, owner(), isFromServer, idempotencyKey));
+            return command.accept(new Leases(
+                    leaseTable,
+                    locks,
+                    keys,
+                    revision,
+                    statistics,
+                    owner(),
+                    this::isPermitted,
+                    isFromServer,
+                    idempotencyKey));
+        }
+
+        private boolean isPermitted(Command command) {
+            return mayRun(user, command);
         }
 
         private @Nullable String owner() {

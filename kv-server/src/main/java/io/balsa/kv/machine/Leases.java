@@ -1,12 +1,16 @@
 package io.balsa.kv.machine;
 
+import io.balsa.kv.Command;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseEnd;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.ReleaseReason;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Applies lease and lock commands. Owned by the state machine's thread. */
@@ -23,6 +27,9 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
     /** The calling user, who owns a new lease; null without authentication. */
     private final @Nullable String owner;
 
+    /** Whether the caller could have sent a command. */
+    private final Predicate<Command> isPermitted;
+
     /** Whether a server proposed the command with its own credential. */
     private final boolean isFromServer;
     /** The command's idempotency key, which may contain a {@code ReleaseReason}, or null. */
@@ -35,6 +42,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
             Revision revision,
             LeaseStatistics statistics,
             @Nullable String owner,
+            Predicate<Command> isPermitted,
             boolean isFromServer,
             @Nullable IdempotencyKey idempotencyKey) {
         this.leases = leases;
@@ -43,6 +51,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         this.revision = revision;
         this.statistics = statistics;
         this.owner = owner;
+        this.isPermitted = isPermitted;
         this.isFromServer = isFromServer;
         this.idempotencyKey = idempotencyKey;
     }
@@ -87,6 +96,17 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
             leases.update(lease, lease.withDeadline(deadline));
         }
         return new Outcome.Granted(revision.last(), lease.id(), lease.ttlMillis());
+    }
+
+    @Override
+    public Outcome onKeepAliveAll(LeaseCommand.KeepAliveAll keepAlive) {
+        List<Long> ttlMillis = new ArrayList<>();
+        for (long lease : keepAlive.leases()) {
+            LeaseCommand.KeepAlive renewal = new LeaseCommand.KeepAlive(lease, 0);
+            Outcome outcome = isPermitted.test(renewal) ? onKeepAlive(renewal) : null;
+            ttlMillis.add(outcome instanceof Outcome.Granted granted ? granted.ttlMillis() : 0L);
+        }
+        return new Outcome.Renewed(revision.last(), ttlMillis);
     }
 
     @Override

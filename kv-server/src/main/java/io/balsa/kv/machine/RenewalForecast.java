@@ -10,8 +10,10 @@ import io.balsa.kv.State;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -99,7 +101,7 @@ public final class RenewalForecast {
      * Examines the command of the next entry.
      *
      * @return its outcome if it is a renewal that is certain to succeed, and otherwise null. The revision in the outcome
-     *     is that of the applied state
+     *     is that of the applied state. Of combined renewals, it confirms those that are certain
      */
     public @Nullable Outcome examine(ByteBuffer encoded) {
         skip();
@@ -111,9 +113,12 @@ public final class RenewalForecast {
         }
         Command inner = command.unwrapped();
         Credential caller = command instanceof Command.Authenticated by ? by.caller() : Credential.ANONYMOUS;
-        if (inner instanceof LeaseCommand.KeepAlive renewal) {
-            // With an idempotency key, the outcome may be that of another command.
-            return CommandCodec.idempotencyKey(encoded) == null ? renew(command, caller, renewal) : null;
+        if (inner.isRenewal() && CommandCodec.idempotencyKey(encoded) != null) {
+            return null; // The outcome may be that of another command.
+        } else if (inner instanceof LeaseCommand.KeepAlive renewal) {
+            return renew(command, caller, renewal);
+        } else if (inner instanceof LeaseCommand.KeepAliveAll renewals) {
+            return isPermitted.test(command) ? renewAll(caller, renewals) : null;
         } else if (inner instanceof LeaseCommand.Elapsed elapsed) {
             boolean hasBegun = !pending.isEmpty() && isApplied(examinedIndex - 1);
             clock += hasBegun ? 0 : elapsed.millis();
@@ -129,6 +134,16 @@ public final class RenewalForecast {
             noteAttachments(by.command(), caller);
         }
         return null;
+    }
+
+    private @Nullable Outcome renewAll(Credential caller, LeaseCommand.KeepAliveAll renewals) {
+        List<Long> ttlMillis = new ArrayList<>();
+        for (long lease : renewals.leases()) {
+            LeaseCommand.KeepAlive one = new LeaseCommand.KeepAlive(lease, 0);
+            Outcome outcome = renew(new Command.Authenticated(caller, one), caller, one);
+            ttlMillis.add(outcome instanceof Outcome.Granted granted ? granted.ttlMillis() : 0L);
+        }
+        return ttlMillis.stream().allMatch(ttl -> ttl == 0) ? null : new Outcome.Renewed(revision.last(), ttlMillis);
     }
 
     private @Nullable Outcome renew(Command command, Credential caller, LeaseCommand.KeepAlive renewal) {

@@ -46,8 +46,11 @@ public final class EarlyRenewals {
         for (LogEntry entry : raft.committedEntries(forecast.nextIndex(), TURN_BYTES_MAX)) {
             if (entry.isNoOp() || entry.kind() == LogEntry.Kind.MEMBERSHIP) {
                 forecast.skip();
-            } else if (forecast.examine(entry.command()) instanceof Outcome.Granted renewed) {
-                certain.put(entry.id(), renewed);
+            } else {
+                Outcome renewed = forecast.examine(entry.command());
+                if (renewed != null) {
+                    certain.put(entry.id(), renewed);
+                }
             }
             if (stateMachine.work() >= workEnd) {
                 break;

@@ -1,7 +1,6 @@
 package io.balsa.node.write;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.WriteResult;
@@ -107,7 +106,7 @@ public final class WritePacer {
     private @Nullable Lane laneOf(ByteBuffer encoded) {
         try {
             Command command = CommandCodec.decode(encoded).unwrapped();
-            return command instanceof LeaseCommand.KeepAlive ? null : command.isBulk() ? bulk : ordinary;
+            return command.isRenewal() ? null : command.isBulk() ? bulk : ordinary;
         } catch (MalformedCommandException appliesNothing) {
             return ordinary;
         }

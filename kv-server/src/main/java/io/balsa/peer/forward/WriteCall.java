@@ -1,7 +1,6 @@
 package io.balsa.peer.forward;
 
 import io.balsa.kv.Command;
-import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
@@ -59,8 +58,9 @@ final class WriteCall extends Call<WriteResult> {
         } catch (MalformedCommandException malformed) {
             return new Cost(Traffic.LARGE, SMALL_RESULT_BYTES);
         }
-        if (decoded instanceof LeaseCommand.KeepAlive) {
-            return super.cost();
+        if (decoded.isRenewal()) {
+            // The result has a number for each one in the command.
+            return new Cost(Traffic.URGENT, Math.max(SMALL_RESULT_BYTES, 2 * command.remaining()));
         }
         int resultBytes = SMALL_RESULT_BYTES + returnedBytesMax(decoded);
         boolean isLarge = Math.max(command.remaining(), resultBytes) > LARGE_BYTES || decoded.isBulk();

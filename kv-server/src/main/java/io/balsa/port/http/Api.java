@@ -100,6 +100,7 @@ public record Api(
         routes.identifyUsersBy(responses::user);
         routes.guardedBy(authorizer);
         routes.reserveFor(OperatorRequests::includes);
+        RenewalBatcher renewals = new RenewalBatcher(routes::after);
         List<Service> services = List.of(
                 new ClusterHeader(cluster),
                 new KeyService(gateway),
@@ -107,10 +108,10 @@ public record Api(
                 new VersionService(gateway),
                 new TimeService(gateway),
                 new HistoryService(gateway, authorizer),
-                new BatchService(gateway),
+                new BatchService(gateway, renewals),
                 new AppendService(gateway),
                 new TxnService(gateway),
-                new LeaseService(gateway, new RenewalBatcher(routes::after)),
+                new LeaseService(gateway, renewals),
                 new LockService(gateway),
                 new StepDownService(gateway, routes::after),
                 new LockHistoryService(gateway, lockHistory),

@@ -53,6 +53,7 @@ class EveryCommandTest {
             new LeaseCommand.Grant(1_000),
             new LeaseCommand.GrantEtcd(-7, 1_000),
             new LeaseCommand.KeepAlive(7, 10),
+            new LeaseCommand.KeepAliveAll(List.of(7L, -8L)),
             new LeaseCommand.Revoke(7),
             new LeaseCommand.StepDown(KEY, 7),
             new LeaseCommand.Acquire(KEY, 1_000, 10, VALUE),

@@ -166,6 +166,18 @@ final class ModelStore {
             }
             return outcome;
         }
+        if (command instanceof LeaseCommand.KeepAliveAll renewals) {
+            List<Long> ttlMillis = new ArrayList<>();
+            for (long lease : renewals.leases()) {
+                Command one = new LeaseCommand.KeepAlive(lease, 0);
+                boolean isAllowed = !access.isEnabled() || (user != null && access.isAllowed(user, one, leases));
+                ttlMillis.add(
+                        isAllowed && applyAllowed(one, hasCaller, user) instanceof Outcome.Granted granted
+                                ? granted.ttlMillis()
+                                : 0L);
+            }
+            return new Outcome.Renewed(revision, ttlMillis);
+        }
         boolean addsLease = command instanceof LeaseCommand.Grant
                 || (command instanceof LeaseCommand.GrantEtcd grant && !leases.has(grant.id()))
                 || (command instanceof LeaseCommand.Acquire acquire

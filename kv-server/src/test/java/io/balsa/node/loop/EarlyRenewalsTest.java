@@ -160,6 +160,20 @@ final class EarlyRenewalsTest {
     }
 
     @Test
+    void combinedRenewalConfirmsOnlyWhatIsCertainAndPermitted() {
+        enableAuth();
+        long own = grant(byHolder(new LeaseCommand.Grant(TTL)));
+        long revoked = grant(byHolder(new LeaseCommand.Grant(TTL)));
+        long foreign = grant(byOperator(new LeaseCommand.Acquire(FOREIGN, TTL, 0, VALUE)));
+        Command all = byHolder(new LeaseCommand.KeepAliveAll(List.of(revoked, foreign, own)));
+        assertThat(((Outcome.Renewed) apply(all)).ttlMillis()).containsExactly(TTL, 0L, TTL);
+
+        leaveUnapplied(byHolder(put(OWN)), byHolder(new LeaseCommand.Revoke(revoked)));
+        assertThat(((Outcome.Renewed) send(all).get(0)).ttlMillis()).containsExactly(0L, 0L, TTL);
+        assertThat(machine.lastApplied()).isLessThan(log.last().index());
+    }
+
+    @Test
     void leasesOfEveryKindOutliveABacklogOfManyTtls() {
         List<Command> renewals = List.of(
                 renewal(grant(new LeaseCommand.Grant(TTL))),

@@ -218,9 +218,10 @@ public final class InProcessNode implements Node, AutoCloseable {
             throw new IllegalStateException("the node is broken, as the test asked");
         }
         thread.execute(() -> {
-            if (CommandCodec.version(command) == CommandVersions.STEP_DOWN) {
+            int version = CommandCodec.version(command);
+            if (version >= CommandVersions.STEP_DOWN && version > membership.commandVersion()) {
                 Membership old = membership;
-                membership(new Membership(old.revision(), old.clusterId(), CommandVersions.STEP_DOWN, old.members()));
+                membership(new Membership(old.revision(), old.clusterId(), version, old.members()));
             }
             WriteResult result = applyNow(command);
             respond(() -> reply.accept(result));

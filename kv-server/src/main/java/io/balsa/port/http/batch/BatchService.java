@@ -11,12 +11,14 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
+import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteResult;
 import io.balsa.port.http.lease.LeaseService;
+import io.balsa.port.http.lease.RenewalBatcher;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Limits;
@@ -52,11 +54,13 @@ public final class BatchService implements Service {
     private static final int RETRY_AFTER_SECONDS = 1;
 
     private final NodeGateway gateway;
+    private final RenewalBatcher renewals;
     private final Responses responses;
     private final Consumer<Batch> responder = this::ended;
 
-    public BatchService(NodeGateway gateway) {
+    public BatchService(NodeGateway gateway, RenewalBatcher renewals) {
         this.gateway = gateway;
+        this.renewals = renewals;
         this.responses = gateway.responses;
     }
 
@@ -86,8 +90,13 @@ public final class BatchService implements Service {
                         ? BinaryBatchReader.read(body)
                         : BatchReader.read(body);
         int more = Math.max(0, operations.size() - 1);
+        Node node = gateway.node(exchange);
         if (operations.stream().allMatch(BatchOperation::isRenewal)) {
             exchange.admitMoreRenewals(more);
+            node = renewals.batching(
+                    node,
+                    responses.callers.credential(exchange),
+                    exchange.head().wantsCombinedRenewals());
         } else {
             exchange.admitMoreRequests(more);
         }
@@ -96,11 +105,7 @@ public final class BatchService implements Service {
         }
         exchange.delegate();
         new Batch(exchange, operations, responder)
-                .start(
-                        gateway.node(exchange),
-                        consistency,
-                        timeoutMillis,
-                        exchange.head().idempotencySince());
+                .start(node, consistency, timeoutMillis, exchange.head().idempotencySince());
     }
 
     /** Sends the response, after every operation has its result. */

@@ -81,7 +81,7 @@ public final class LeaseService implements Service {
         exchange.admit();
         LeaseCommand command = new LeaseCommand.KeepAlive(LeaseParameters.id(exchange.variable()), 0);
         gateway.write(
-                renewals.batching(gateway.node(exchange)),
+                renewals.batching(gateway.node(exchange), gateway.responses.callers.credential(exchange), false),
                 command,
                 new LeaseResponder(gateway, exchange, true, outcome -> renewed(exchange, (Outcome.Granted) outcome)));
     }

@@ -1,63 +1,161 @@
 package io.balsa.port.http.lease;
 
+import io.balsa.kv.Access;
+import io.balsa.kv.CommandVersions;
+import io.balsa.kv.Credential;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.DelegatingNode;
 import io.balsa.node.Node;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Delays lease renewals briefly, so that many share one iteration of the Raft loop and one disk write. The delay is
- * harmless: clients renew well before expiry, and the shortest TTL is one second. Owned by one event loop.
+ * Delays lease renewals briefly, and combines those of one caller into one log entry. The delay is harmless: clients
+ * renew well before expiry, and the shortest TTL is one second. A renewal that the combined entry does not confirm is
+ * repeated alone, which yields its error. Owned by one event loop.
  */
 public final class RenewalBatcher {
     private static final long INTERVAL_MILLIS = 50;
 
+    /** Authorizing a renewal takes longer with each of the caller's grants, and nothing can interrupt an entry. */
+    private static final int GRANTS_MAX = 32;
+
     private final Timer timer;
-    private List<Runnable> pending = new ArrayList<>();
+    private Map<Sender, Group> pending = new LinkedHashMap<>();
 
     /** Schedules a task on the event loop. */
     public interface Timer {
         void after(long millis, Runnable task);
     }
 
+    /** What renewals must have in common to share an entry. */
+    private record Sender(Credential caller, boolean forwards, long timeoutMillis) {}
+
+    private record Renewal(long lease, WriteRequest request, Consumer<WriteResult> reply) {}
+
     public RenewalBatcher(Timer timer) {
         this.timer = timer;
     }
 
-    /** Schedules a task that submits one renewal to the node. */
-    void add(Runnable renewal) {
+    /**
+     * Returns a view of {@code target} that delays renewals until the next batch. It passes other writes on immediately,
+     * including a renewal with an idempotency key.
+     *
+     * @param target a node that acts as {@code caller}
+     * @param mayRaiseVersion whether these renewals may raise the cluster's command version, which ends its ability to
+     *     run an earlier release
+     */
+    public Node batching(Node target, Credential caller, boolean mayRaiseVersion) {
+        return new DelegatingNode(target) {
+            @Override
+            public void write(WriteRequest request, Consumer<WriteResult> reply) {
+                try {
+                    if (CommandCodec.decode(request.command()) instanceof LeaseCommand.KeepAlive renewal) {
+                        Group group = groupOf(new Sender(caller, target.forwards(), request.timeoutMillis()), target);
+                        group.renewals.add(new Renewal(renewal.lease(), request, reply));
+                        group.mayRaiseVersion |= mayRaiseVersion;
+                    } else {
+                        target.write(request, reply);
+                    }
+                } catch (MalformedCommandException impossible) {
+                    throw new AssertionError("this server encoded it", impossible);
+                }
+            }
+        };
+    }
+
+    private Group groupOf(Sender sender, Node target) {
         if (pending.isEmpty()) {
             // All event loops flush at the same instants, so their renewals share an iteration of the Raft loop.
             long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
             timer.after(INTERVAL_MILLIS - Math.floorMod(now, INTERVAL_MILLIS), this::flush);
         }
-        pending.add(renewal);
+        return pending.computeIfAbsent(sender, unused -> new Group(sender, target));
     }
 
     private void flush() {
-        List<Runnable> due = pending;
-        pending = new ArrayList<>();
-        due.forEach(Runnable::run);
+        Map<Sender, Group> due = pending;
+        pending = new LinkedHashMap<>();
+        due.values().forEach(Group::submit);
     }
 
-    /**
-     * Returns a view of {@code target} that delays writes until the next batch. A write that sets
-     * {@link WriteRequest#since} is passed on immediately.
-     */
-    Node batching(Node target) {
-        return new DelegatingNode(target) {
-            @Override
-            public void write(WriteRequest request, Consumer<WriteResult> reply) {
-                if (request.hasSince()) {
-                    target.write(request, reply);
+    /** The renewals of one sender in one interval. Its results arrive on any thread. */
+    private static final class Group {
+        private final Sender sender;
+        private final Node node;
+        private final List<Renewal> renewals = new ArrayList<>();
+        private boolean mayRaiseVersion;
+
+        Group(Sender sender, Node node) {
+            this.sender = sender;
+            this.node = node;
+        }
+
+        void submit() {
+            boolean isActive = node.status().membership().commandVersion() >= CommandVersions.COMBINED_RENEWALS;
+            // A follower could forward the command to a leader that does not know it.
+            boolean isSupported = isActive || (mayRaiseVersion && node.status().isLeader());
+            int size = isSupported && renewals.size() > 1 && hasFewGrants() ? LeaseCommand.KeepAliveAll.SIZE_MAX : 1;
+            for (int from = 0; from < renewals.size(); from += size) {
+                List<Renewal> part = renewals.subList(from, Math.min(from + size, renewals.size()));
+                if (part.size() == 1) {
+                    node.write(part.get(0).request, part.get(0).reply);
                 } else {
-                    add(() -> target.write(request, reply));
+                    submitCombined(part, isActive);
                 }
             }
-        };
+        }
+
+        private boolean hasFewGrants() {
+            Access access = node.access();
+            if (!access.isAuthEnabled()) {
+                return true;
+            }
+            String user = access.userOf(sender.caller);
+            return user != null && access.grantCount(user) <= GRANTS_MAX;
+        }
+
+        private void submitCombined(List<Renewal> part, boolean isActive) {
+            LeaseCommand command = new LeaseCommand.KeepAliveAll(
+                    part.stream().map(Renewal::lease).toList());
+            long startNanos = System.nanoTime();
+            node.write(
+                    new WriteRequest(CommandCodec.encode(command), WriteRequest.NO_SINCE, sender.timeoutMillis),
+                    result -> {
+                        long leftMillis =
+                                sender.timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                        for (int i = 0; i < part.size(); i++) {
+                            Renewal renewal = part.get(i);
+                            if (result instanceof WriteResult.Applied applied
+                                    && applied.outcome() instanceof Outcome.Renewed renewed
+                                    && renewed.ttlMillis().get(i) > 0) {
+                                Outcome granted = new Outcome.Granted(
+                                        renewed.revision(),
+                                        renewal.lease,
+                                        renewed.ttlMillis().get(i));
+                                renewal.reply.accept(new WriteResult.Applied(granted, applied.index(), applied.term()));
+                            } else if (result instanceof WriteResult.Applied
+                                    || (!isActive && result instanceof WriteResult.NotApplied)) {
+                                node.write(
+                                        new WriteRequest(
+                                                renewal.request.command(),
+                                                WriteRequest.NO_SINCE,
+                                                Math.max(1, leftMillis)),
+                                        renewal.reply);
+                            } else {
+                                renewal.reply.accept(result);
+                            }
+                        }
+                    });
+        }
     }
 }

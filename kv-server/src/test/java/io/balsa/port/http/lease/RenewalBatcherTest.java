@@ -2,35 +2,133 @@ package io.balsa.port.http.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
+import io.balsa.kv.Credential;
+import io.balsa.kv.IdempotencyKey;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.MalformedCommandException;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.codec.CommandCodec;
+import io.balsa.node.DelegatingNode;
+import io.balsa.node.Node;
+import io.balsa.node.Refusal;
+import io.balsa.node.Uncertainty;
+import io.balsa.node.WriteRequest;
+import io.balsa.node.WriteResult;
+import io.balsa.port.http.TestServer;
+import io.balsa.raft.Membership;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class RenewalBatcherTest {
+    private static final Credential ANYONE = Credential.ANONYMOUS;
+
+    private final TestServer server = new TestServer();
     private final List<Runnable> timers = new ArrayList<>();
-    private final List<Integer> gone = new ArrayList<>();
+    private final List<Command> sent = new ArrayList<>();
+    private final List<Consumer<WriteResult>> replies = new ArrayList<>();
+    private final Map<Long, WriteResult> results = new TreeMap<>();
     private final RenewalBatcher renewals = new RenewalBatcher((millis, task) -> {
         assertThat(millis).isBetween(1L, 50L);
         timers.add(task);
     });
+    private final Node leader = new DelegatingNode(server.node) {
+        @Override
+        public void write(WriteRequest request, Consumer<WriteResult> reply) {
+            try {
+                sent.add(CommandCodec.decode(request.command()));
+            } catch (MalformedCommandException malformed) {
+                throw new AssertionError(malformed);
+            }
+            replies.add(reply);
+        }
+    };
 
-    @Test
-    void renewalsAreFlushedTogetherInOrder() {
-        renewals.add(() -> gone.add(1));
-        renewals.add(() -> gone.add(2));
-        assertThat(gone).isEmpty();
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private static Command one(long lease) {
+        return new LeaseCommand.KeepAlive(lease, 0);
+    }
+
+    private static Command all(Long... leases) {
+        return new LeaseCommand.KeepAliveAll(List.of(leases));
+    }
+
+    private void renew(Credential caller, boolean mayRaiseVersion, long... leases) {
+        for (long lease : leases) {
+            WriteRequest request = new WriteRequest(CommandCodec.encode(one(lease)), WriteRequest.NO_SINCE, 5_000);
+            renewals.batching(leader, caller, mayRaiseVersion).write(request, result -> results.put(lease, result));
+        }
+    }
+
+    private void flush() {
         assertThat(timers).hasSize(1);
         timers.remove(0).run();
-        assertThat(gone).containsExactly(1, 2);
+    }
+
+    private void activate() {
+        Membership old = server.node.membership();
+        server.node.membership(
+                new Membership(old.revision(), old.clusterId(), CommandVersions.COMBINED_RENEWALS, old.members()));
     }
 
     @Test
-    void renewalAddedDuringAFlushWaitsForTheNextFlush() {
-        renewals.add(() -> renewals.add(() -> gone.add(2)));
-        timers.remove(0).run();
-        assertThat(gone).isEmpty();
-        timers.remove(0).run();
-        assertThat(gone).containsExactly(2);
+    void renewalsOfOneCallerShareAnEntryAndAnUnconfirmedOneIsRepeatedAlone() {
+        activate();
+        renew(ANYONE, false, 1, 2, 3);
+        renew(Credential.ofToken(new byte[32]), false, 4);
+        assertThat(sent).isEmpty();
+        flush();
+        assertThat(sent).containsExactly(all(1L, 2L, 3L), one(4));
+
+        replies.get(0).accept(new WriteResult.Applied(new Outcome.Renewed(9, List.of(1_000L, 0L, 3_000L)), 20, 2));
+        assertThat(results)
+                .containsOnly(
+                        Map.entry(1L, new WriteResult.Applied(new Outcome.Granted(9, 1, 1_000), 20, 2)),
+                        Map.entry(3L, new WriteResult.Applied(new Outcome.Granted(9, 3, 3_000), 20, 2)));
+        assertThat(sent).hasSize(3).endsWith(one(2));
+    }
+
+    @Test
+    void failureOfTheEntryIsThatOfEachRenewal() {
+        activate();
+        renew(ANYONE, false, 1, 2);
+        flush();
+        WriteResult unknown = new WriteResult.Unknown(Uncertainty.COMMIT_TIMEOUT, null, 2);
+        replies.get(0).accept(unknown);
+        assertThat(results).containsOnly(Map.entry(1L, unknown), Map.entry(2L, unknown));
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void onlyAClientThatAsksRaisesTheVersionAndAnOldMemberFailsNoRenewal() {
+        renew(ANYONE, false, 1, 2);
+        flush();
+        renew(ANYONE, true, 3, 4);
+        flush();
+        assertThat(sent).containsExactly(one(1), one(2), all(3L, 4L));
+
+        replies.get(2).accept(new WriteResult.NotApplied(Refusal.NOT_KNOWN_TO_ALL, null, 2));
+        assertThat(sent).hasSize(5).endsWith(one(3), one(4));
+        assertThat(results).isEmpty();
+    }
+
+    @Test
+    void renewalWithAnIdempotencyKeyIsNeitherDelayedNorCombined() {
+        activate();
+        Command keyed = new Command.Idempotent(new IdempotencyKey("k"), one(1));
+        renewals.batching(leader, ANYONE, true)
+                .write(new WriteRequest(CommandCodec.encode(keyed), WriteRequest.NO_SINCE, 5_000), result -> {});
+        assertThat(sent).containsExactly(keyed);
         assertThat(timers).isEmpty();
     }
 }
