@@ -12,6 +12,8 @@
     {:anomalies [:too-many-holders :ended-early], :via "proxy"}]
    ["a holder resumes its lost lease" "client-lock" [:quorum]
     {:anomalies [:revived]}]
+   ["a wait on a shared watch takes another's lock" "client-lock" []
+    {:anomalies [:too-many-holders]}]
    ["leadership is released while its task still runs" "client-election" []
     {:anomalies [:ended-early]}]
    ["a deposed leader's work is not interrupted" "client-election" []
@@ -35,13 +37,16 @@
   {"a failed renewal extends the lease"
    ;; The first patch only shortens a renewal's deadline, so that the renewal fails while the lease is still alive.
    [["client/internal/lease/RenewingLease.java" "Math.min(CALL_NANOS_MAX," "Math.min(quarterNanos / 2,"]
-    ["client/internal/lease/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos, false);"]]
+    ["client/internal/lease/RenewingLease.java" "failed(failure);" "renewed(sentAtNanos);"]]
 
    "a holder resumes its lost lease"
    [["client/internal/lease/RenewingLease.java" "if (isAlive) {" "if (false) {"]]
 
+   "a wait on a shared watch takes another's lock"
+   [["client/internal/lock/SharedWait.java" "holder() == entry" "holder() != 0"]]
+
    "a deposed leader's work is not interrupted"
-   [["client/internal/recipe/Campaign.java" "lease.interruptOnLoss(thread);" ""]]
+   [["client/internal/recipe/Campaign.java" "lease.interruptOnLoss(Thread.currentThread());" ""]]
 
    "two clients may take the last permit"
    [["client/internal/recipe/SemaphoreQueue.java"

@@ -12,6 +12,7 @@ import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.recipe.OwnersWatch;
 import io.balsa.client.internal.recipe.ReadWriteQueue;
 import io.balsa.client.internal.recipe.RegisteredKey;
 import io.balsa.client.internal.recipe.SemaphoreQueue;
@@ -29,9 +30,11 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -1255,6 +1258,20 @@ public final class BalsaClient implements AutoCloseable {
      */
     public List<Holder> locks(String prefix, CallOption... options) {
         return calls.await(LockCalls.holders(prefix, resolve(options)));
+    }
+
+    /**
+     * Reports who holds each lock with a prefix, and then every change of a holder, in order. It starts in the background,
+     * and uses one connection for any number of locks. After an outage, it may skip holders that have come and gone.
+     *
+     * @param prefix the prefix of the lock names, or an empty string for all locks
+     * @param listener first receives all held locks by name, even if there are none. Each later call has the locks that have
+     *     changed, with an empty holder for one that has become free. It may block
+     * @return the watch, which the caller must close
+     * @throws NotAppliedException if the client is closed
+     */
+    public Watch watchLocks(String prefix, Consumer<Map<String, Optional<LockOwner>>> listener) {
+        return OwnersWatch.open(parts, prefix, listener);
     }
 
     /**

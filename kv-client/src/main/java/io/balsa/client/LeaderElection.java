@@ -111,8 +111,9 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Leaves the election. If this candidate is the leader, {@code held.isAlive()} turns false and its task is
      * interrupted. This method waits for the task to finish, and then resigns. Until then the lock is renewed, so the
-     * task can still make fenced writes once it has cleared the interrupt. An interrupted thread does not wait, and a
-     * task that calls this method is neither interrupted nor awaited.
+     * task can still make fenced writes once it has cleared the interrupt. It then waits for the servers to release the
+     * lock or the place in the queue, but no longer than {@link BalsaClient#close} would. An interrupted thread does not
+     * wait, and a task that calls this method is neither interrupted nor awaited.
      */
     @Override
     public void close() {

@@ -1,11 +1,13 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.recipe.RegisteredKey;
+import io.balsa.client.internal.support.Utf8;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
  * A key that the client keeps present for as long as this process runs, such as the address of a service instance.
- * Instances are thread-safe, and no method waits for a server.
+ * Instances are thread-safe, and only {@link #close} waits for a server.
  *
  * <pre>{@code
  * try (Registration registration = client.register("services/orders/10.0.0.7:8080", "10.0.0.7:8080")) {
@@ -45,8 +47,19 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Removes the key in the background, unless another writer has replaced it. {@link BalsaClient#close} does the same,
-     * and waits briefly for the removal. If the servers are unreachable, the client retries until it is closed.
+     * Replaces the value in the background. The key keeps its lease, and is never absent meanwhile. {@link #isConfirmed} is
+     * false until the servers have the new value. Of several quick updates, only the last may be written.
+     *
+     * @param value the new value
+     * @throws IllegalStateException if the registration or its client is closed
+     */
+    public void update(String value) {
+        key.update(Utf8.encode(Objects.requireNonNull(value, "value is null"), "value"));
+    }
+
+    /**
+     * Removes the key, unless another writer has replaced it. It waits for the removal, but no longer than
+     * {@link BalsaClient#close} would. If the servers are unreachable, the client retries until it is closed.
      */
     @Override
     public void close() {

@@ -56,7 +56,7 @@ public final class Watched {
     }
 
     /**
-     * Combines two selections. A watch can have up to 16 keys and prefixes.
+     * Combines two selections. A watch can have up to 64 keys and prefixes.
      *
      * @param other the keys to add; its starting point and other modifiers are ignored
      * @return the combined selection

@@ -25,7 +25,8 @@ public final class ClientInternals {
                 new RetryPacer(clock),
                 TokenSource.NONE,
                 new Exceptions(),
-                clock);
+                clock,
+                fence -> {});
     }
 
     public static ClientBuilder withResolver(ClientBuilder builder, HostResolver.Resolver resolver) {

@@ -138,11 +138,30 @@ final class LockTest {
     }
 
     @Test
+    void rejectedFenceLosesOnlyItsOwnLockAndIsLoggedOnce() {
+        Held held = client.lock("a").acquire(LONG);
+        server.script(request -> request.header("If-Fence").isEmpty()
+                ? locks.respond(request)
+                : Response.problem(409, "fence_lost", "not_applied", false));
+        for (CallOption other : List.of(CallOption.fence("b", held.fence()), CallOption.fence("a", held.fence() - 1))) {
+            assertThatThrownBy(() -> client.put("k", "v", other)).isInstanceOf(FenceLostException.class);
+            assertThat(held.isAlive()).isTrue();
+        }
+        try (Warnings warnings = new Warnings(LeaseLoss.class)) {
+            assertThatThrownBy(() -> client.put("k", "v", CallOption.fence(held)))
+                    .isInstanceOf(FenceLostException.class);
+            assertThat(held.isAlive()).isFalse();
+            assertThat(held.lost().join()).contains("rejected its fencing token");
+            Await.until(() -> warnings.containing("lock a is lost: the servers have rejected its fencing token") == 1);
+        }
+    }
+
+    @Test
     void writesUnderALockCarryItsFencingToken() {
         Held held = client.lock("a b/ü").acquire(LONG);
         server.script(request -> request.header("If-Fence").isEmpty()
                 ? locks.respond(request)
-                : Response.problem(409, "fence_lost", "not_applied", false));
+                : Response.problem(403, "forbidden", "not_applied", false));
         List<Runnable> writes = List.of(
                 () -> client.put("k", "v", CallOption.fence(held)),
                 () -> client.delete("k", CallOption.fence(held)),
@@ -150,7 +169,7 @@ final class LockTest {
                 () -> client.append("q/", "v", CallOption.fence(held)),
                 () -> client.commit(Txn.when().then(Txn.put("k", "v")), CallOption.fence(held)));
         for (Runnable write : writes) {
-            assertThatThrownBy(write::run).isInstanceOf(FenceLostException.class);
+            assertThatThrownBy(write::run).isInstanceOf(ForbiddenException.class);
             assertThat(server.requests().get(server.requests().size() - 1).header("If-Fence"))
                     .isEqualTo("a%20b%2F%C3%BC=101");
         }

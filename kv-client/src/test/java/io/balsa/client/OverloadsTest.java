@@ -127,6 +127,7 @@ final class OverloadsTest {
                 "readWriteLock",
                 "semaphore",
                 "barrier",
+                "watchLocks",
                 "elect",
                 "register");
         List<Method> methods = Arrays.stream(BalsaClient.class.getDeclaredMethods())

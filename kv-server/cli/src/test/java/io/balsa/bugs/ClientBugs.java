@@ -41,7 +41,7 @@ final class ClientBugs {
                                 "client.LeaderElectionTest.closingAnElectionHandsOverLeadershipAfterTheLeaderTaskEnds")
                         .by(
                                 "client/internal/recipe/Campaign.java",
-                                "                thread.interrupt();\n            }\n            notifyAll();",
+                                "term.interrupt();",
                                 """
                                     held.lease().interruptOnLoss(null);
                                     held.close();
@@ -50,9 +50,7 @@ final class ClientBugs {
                                             null, null, null, () -> 0, false);
                                     while (locks.holder(lock.name(), options).map(now -> now.fence()).orElse(0L)
                                             == held.fence()) {}
-                                    thread.interrupt();
-                                }
-                                notifyAll();"""),
+                                    term.interrupt();"""),
                 tested(
                                 "an interrupted waiter stays in the lock queue",
                                 "62",

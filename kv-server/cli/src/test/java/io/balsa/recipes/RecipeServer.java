@@ -105,6 +105,10 @@ final class RecipeServer implements AutoCloseable {
         return sum("balsa_leases");
     }
 
+    long logEntries() throws IOException {
+        return sum("balsa_raft_commit_index");
+    }
+
     private long sum(String... gauges) throws IOException {
         URLConnection request = URI.create(url + "/metrics").toURL().openConnection();
         request.setRequestProperty("Authorization", "Bearer " + operatorToken);

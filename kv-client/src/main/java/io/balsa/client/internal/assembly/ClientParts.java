@@ -6,7 +6,9 @@ import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.routing.ClusterSurvey;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.OutageWarnings;
 import io.balsa.client.internal.support.Supervisor;
+import io.balsa.client.internal.watch.SharedWatches;
 import io.balsa.client.internal.watch.Watches;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,6 +18,8 @@ public final class ClientParts implements AutoCloseable {
     private final Calls calls;
     private final Supervisor supervisor;
     private final Watches watches;
+    private final SharedWatches sharedWatches;
+    private final OutageWarnings outageWarnings;
     private final Leases leases;
     private final Locks locks;
 
@@ -24,8 +28,11 @@ public final class ClientParts implements AutoCloseable {
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
         this.supervisor = new Supervisor(calls.clock(), threads);
         this.watches = new Watches(calls, threads, supervisor);
+        this.sharedWatches = new SharedWatches(watches);
         this.leases = new Leases(calls, calls.clock(), threads, calls.observers(), supervisor);
-        this.locks = new Locks(calls, leases);
+        this.locks = new Locks(calls, leases, sharedWatches);
+        this.outageWarnings = new OutageWarnings(leases::nowNanos);
+        calls.onFenceRejected(leases::fenceRejected);
         Endpoints endpoints = calls.endpoints();
         endpoints.onLeftBehind(watches::leave);
         endpoints.onOtherCluster(
@@ -44,6 +51,14 @@ public final class ClientParts implements AutoCloseable {
 
     public Watches watches() {
         return watches;
+    }
+
+    public SharedWatches sharedWatches() {
+        return sharedWatches;
+    }
+
+    public OutageWarnings outageWarnings() {
+        return outageWarnings;
     }
 
     public Leases leases() {

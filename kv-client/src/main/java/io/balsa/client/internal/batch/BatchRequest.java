@@ -28,7 +28,7 @@ final class BatchRequest {
         }
         RequestTarget target =
                 RequestTarget.path("/v1/batch").with(queue.consistency).withTimeout(timeout);
-        return new HttpTransport.Request("POST", target.toString(), headers(format, operations), body);
+        return new HttpTransport.Request("POST", target.toString(), headers(queue, format, operations), body);
     }
 
     static HttpTransport.Request empty(BatchFormat format) {
@@ -39,7 +39,8 @@ final class BatchRequest {
      * Returns the headers of a batch: the oldest {@code Idempotency-Since} revision of its operations, and the observer
      * headers of the first operation that has any.
      */
-    private static Map<String, String> headers(BatchFormat format, List<BatchedExchange> operations) {
+    private static Map<String, String> headers(
+            BatchEntry.Queue queue, BatchFormat format, List<BatchedExchange> operations) {
         long since = Long.MAX_VALUE;
         Map<String, String> added = Map.of();
         for (BatchedExchange operation : operations) {
@@ -47,13 +48,17 @@ final class BatchRequest {
             IdempotencyKey idempotencyKey = operation.batchEntry.idempotencyKey();
             since = idempotencyKey == null ? since : Math.min(since, idempotencyKey.since());
         }
-        if (since == Long.MAX_VALUE && added.isEmpty()) {
+        boolean renews = queue == BatchEntry.Queue.RENEWALS;
+        if (since == Long.MAX_VALUE && added.isEmpty() && !renews) {
             return format.headers();
         }
         Map<String, String> headers = new HashMap<>(added);
         headers.putAll(format.headers());
         if (since != Long.MAX_VALUE) {
             headers.put(Precondition.SINCE, String.valueOf(since));
+        }
+        if (renews) {
+            headers.put("Kv-Combine-Renewals", "true");
         }
         return headers;
     }

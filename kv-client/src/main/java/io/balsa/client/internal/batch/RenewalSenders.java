@@ -35,6 +35,11 @@ public final class RenewalSenders {
         return new Attempts();
     }
 
+    /** Holds back the renewals that {@code task} starts, so that they fill batches. */
+    public void together(Runnable task) {
+        batches.together(task);
+    }
+
     /** Stops sending queued renewals. */
     public void stop() {
         batches.stop();

@@ -9,6 +9,7 @@ import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.LongPoll;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TokenTransport;
+import io.balsa.client.internal.protocol.Fence;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,7 @@ public final class Calls {
     private final MemberDiscovery discovery;
     private final Lifecycle lifecycle;
     private final Runnable releaseSlot;
+    private volatile Consumer<Fence> fenceRejected = fence -> {};
     private volatile boolean closed;
 
     /** Who receives the result of an application's call. */
@@ -118,7 +121,8 @@ public final class Calls {
                 clock,
                 () -> !inFlight.stream().allMatch(Invocation::isPaced));
         StatusCheck statusCheck = new StatusCheck(endpoints, transport, clock, sender::together);
-        this.shared = new Invocation.Shared(leaderSearch, statusCheck, pacer, credentials, exceptions, clock);
+        this.shared = new Invocation.Shared(
+                leaderSearch, statusCheck, pacer, credentials, exceptions, clock, fence -> fenceRejected.accept(fence));
         this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
         this.lifecycle = new Lifecycle(defaults.deadline());
     }
@@ -200,6 +204,31 @@ public final class Calls {
     public <T> CompletableFuture<T> startInternal(Call<T> call) {
         ObservedCall observed = observers.callStarted(call.operation(), true);
         return begin(invocation(call, endpoints, Sender.unbatched(transport::open), observed), observed, null);
+    }
+
+    /** Sends the renewals that {@code task} starts in as few requests as possible. */
+    public void renewTogether(Runnable task) {
+        renewals.together(task);
+    }
+
+    /** Sets the listener for fencing tokens that the servers have rejected. It runs before the call fails, and must not block. */
+    public void onFenceRejected(Consumer<Fence> listener) {
+        fenceRejected = listener;
+    }
+
+    /** Returns the number of long polls in flight. */
+    public int longPolls() {
+        return lockWaits.get();
+    }
+
+    /**
+     * Waits up to the cleanup time for the end of a release, unless this thread must not block; see
+     * {@link Lifecycle#awaitRelease}.
+     */
+    public void awaitRelease(CompletableFuture<?> release) {
+        if (!mustNotBlock()) {
+            lifecycle.awaitRelease(release);
+        }
     }
 
     /** Starts a background call that waits for a lock, on a dedicated connection. */

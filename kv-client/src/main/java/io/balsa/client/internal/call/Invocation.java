@@ -7,6 +7,7 @@ import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TransportException;
+import io.balsa.client.internal.protocol.Fence;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Outcome;
 import io.balsa.client.internal.protocol.Responses;
@@ -72,7 +73,8 @@ public final class Invocation<T> {
             RetryPacer pacer,
             TokenSource credentials,
             ExceptionFactory exceptions,
-            Scheduler timer) {}
+            Scheduler timer,
+            Consumer<Fence> fenceRejected) {}
 
     /**
      * An attempt that waits for its response.
@@ -687,6 +689,12 @@ public final class Invocation<T> {
         Duration delay = verdict.step() == Step.RESEND ? Duration.ZERO : record(verdict, endpoint, outcome);
         Runnable giveUp = () -> {
             release(); // After a late response, another attempt may be open or about to start.
+            Fence fence = call.options().fence();
+            if (fence != null
+                    && outcome instanceof Outcome.Refused refused
+                    && refused.problem().code().equals("fence_lost")) {
+                shared.fenceRejected.accept(fence);
+            }
             result.completeExceptionally(
                     outcome instanceof Outcome.Refused refused
                             ? callFailure().refusal(verdict.code(), refused, shared.credentials)

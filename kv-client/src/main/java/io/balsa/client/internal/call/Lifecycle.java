@@ -20,6 +20,7 @@ public final class Lifecycle {
     private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
     private final Duration cleanupTime;
     private volatile boolean closed;
+    private volatile CompletableFuture<?> overdueRelease = CompletableFuture.completedFuture(true);
 
     /** Derives the cleanup time from the client's call deadline, because a long deadline suggests a slow network. */
     Lifecycle(Duration deadline) {
@@ -69,6 +70,16 @@ public final class Lifecycle {
         var unused = done.whenComplete((result, failure) -> tasks.remove(task));
         if (closed) {
             cancel.run();
+        }
+    }
+
+    /**
+     * Waits up to the cleanup time for a release, even on an interrupted thread. Does not wait while an earlier release is
+     * overdue, so that closing many registrations in an outage takes no longer than closing one.
+     */
+    void awaitRelease(CompletableFuture<?> release) {
+        if (!closed && overdueRelease.isDone() && !new TimeLimit(cleanupTime).awaitUninterruptibly(release)) {
+            overdueRelease = release;
         }
     }
 

@@ -38,13 +38,15 @@ public final class LeaseRevoker {
      * it would afterwards block other clients, and this one.
      *
      * @param lock the name of the lock that the lease holds or waits for, or null; see {@link #pending}
+     * @return a future that completes when the retries have ended
      */
-    public void release(
+    public CompletableFuture<?> release(
             long lease, Cluster grantor, Duration ttl, @Nullable String lock, @Nullable ReleaseReason reason) {
         CompletableFuture<?> done = revoke(lease, grantor, ttl, reason);
         if (lock != null) {
             track(lock, done);
         }
+        return done;
     }
 
     private CompletableFuture<?> revoke(long lease, Cluster grantor, Duration ttl, @Nullable ReleaseReason reason) {
@@ -89,7 +91,7 @@ public final class LeaseRevoker {
         lifecycle.track(calls.startInternal(LeaseCalls.info(lease, options).onlyIn(grantor))
                 .thenAccept(info -> {
                     if (info.keys() == 0) {
-                        release(lease, grantor, ttl, null, null);
+                        var unused = release(lease, grantor, ttl, null, null);
                     }
                 }));
     }
@@ -112,6 +114,11 @@ public final class LeaseRevoker {
             });
         }
         return ended;
+    }
+
+    /** Returns a future that completes when the releases of the lock that have begun have ended, however long that takes. */
+    public CompletableFuture<?> ofLock(String lock) {
+        return byLock.getOrDefault(lock, CompletableFuture.completedFuture(true));
     }
 
     /** Returns whether a release of the lock waits for the end of a backoff, so that a new request can overtake it. */

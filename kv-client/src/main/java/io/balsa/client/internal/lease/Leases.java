@@ -7,6 +7,7 @@ import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.call.Observers;
+import io.balsa.client.internal.protocol.Fence;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
@@ -29,9 +30,6 @@ public final class Leases implements AutoCloseable {
     /** The TTL of locks, permits and registrations, unless the application sets one. */
     public static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
-    /** Up to this many leases can take turns on one connection. */
-    private static final int FEW_LEASES = 8;
-
     private final Calls calls;
     private final Scheduler timer;
     private final Executor threads;
@@ -40,9 +38,9 @@ public final class Leases implements AutoCloseable {
     private final Supervisor supervisor;
     private final Lifecycle lifecycle;
     private final LeaseRevoker releases;
+    private final LossLog losses;
     private final Set<RenewingLease> renewing = ConcurrentHashMap.newKeySet();
     private volatile boolean releasesLocksOnClose;
-    private volatile CompletableFuture<?> latestRenewal = CompletableFuture.completedFuture(true);
 
     /** {@code threads} runs application callbacks, which may block. */
     public Leases(Calls calls, Scheduler timer, Executor threads, Observers observers, Supervisor supervisor) {
@@ -53,6 +51,7 @@ public final class Leases implements AutoCloseable {
         this.supervisor = supervisor;
         this.lifecycle = calls.lifecycle();
         this.releases = new LeaseRevoker(calls, timer, lifecycle);
+        this.losses = new LossLog(timer, this::runCallback);
     }
 
     public Lifecycle lifecycle() {
@@ -94,6 +93,11 @@ public final class Leases implements AutoCloseable {
         return request(grant, this::asLease, Lease::close).start(calls::startBlocking);
     }
 
+    /** Requests a lease without blocking, and without counting toward the limit on calls. */
+    public CompletableFuture<RenewingLease> grantInBackground(Call<LeaseCalls.Granted> grant) {
+        return request(grant, this::asLease, Lease::close).start(calls::startInternal);
+    }
+
     /** Starts renewing an existing lease. */
     public Lease adopt(long lease, CallOptions options) {
         return calls.await("keepAlive " + lease, () -> adoption(lease, options).start(calls::startBlocking));
@@ -130,7 +134,7 @@ public final class Leases implements AutoCloseable {
         try {
             supervisor.add(lease);
             renewing.add(lease);
-            lease.scheduleRenewal(false);
+            lease.scheduleRenewal();
         } catch (RuntimeException | Error failure) {
             lease.stopRenewing();
             throw failure;
@@ -143,7 +147,7 @@ public final class Leases implements AutoCloseable {
     }
 
     /**
-     * Makes {@code lease} report its loss to the observers, unless the client is closing, and returns it.
+     * Makes {@code lease} report its loss to the log and the observers, unless the client is closing, and returns it.
      *
      * @param name the name to report, or empty to use the lease ID
      */
@@ -151,13 +155,15 @@ public final class Leases implements AutoCloseable {
         if (kind == LeaseLoss.Kind.LEADERSHIP) {
             lease.forLeadership();
         }
-        if (!observers.isEmpty()) {
-            lease.beforeLost(why -> {
-                if (!lifecycle.isClosed()) {
-                    observers.lost(new LeaseLoss(kind, name.isEmpty() ? String.valueOf(lease.id()) : name, why));
+        lease.beforeLost(why -> {
+            if (!lifecycle.isClosed()) {
+                LeaseLoss loss = new LeaseLoss(kind, name.isEmpty() ? String.valueOf(lease.id()) : name, why);
+                if (!lease.isGivenUp()) {
+                    losses.record(loss);
                 }
-            });
-        }
+                observers.lost(loss);
+            }
+        });
         return lease;
     }
 
@@ -168,6 +174,15 @@ public final class Leases implements AutoCloseable {
     /** Notes that the servers have revoked a lease, so that closing it sends no second request. */
     public void revoked(long id) {
         renewing.stream().filter(lease -> lease.id() == id).forEach(RenewingLease::markGone);
+    }
+
+    /** Notes that the servers have rejected a fencing token, whose lock is therefore lost if this client holds it. */
+    public void fenceRejected(Fence fence) {
+        for (RenewingLease lease : renewing) {
+            if (lease.hasHeld(fence)) {
+                lease.lose("the servers have rejected its fencing token");
+            }
+        }
     }
 
     public void clusterReplaced() {
@@ -196,17 +211,14 @@ public final class Leases implements AutoCloseable {
 
     public CompletableFuture<LeaseCalls.Granted> renew(
             long lease, Cluster grantor, Duration deadline, RetryPacer.Job job) {
-        CompletableFuture<LeaseCalls.Granted> renewal =
-                calls.startInternal(LeaseCalls.keepAlive(lease, calls.defaults().withDeadline(deadline))
-                        .onlyIn(grantor)
-                        .pacedBy(job));
-        latestRenewal = renewal;
-        return renewal;
+        return calls.startInternal(LeaseCalls.keepAlive(lease, calls.defaults().withDeadline(deadline))
+                .onlyIn(grantor)
+                .pacedBy(job));
     }
 
-    /** Returns whether a renewal would now need a second connection, although the client's few leases could share one. */
-    boolean wouldRenewalsOverlap() {
-        return !latestRenewal.isDone() && renewing.size() <= FEW_LEASES;
+    /** Sends these renewals in batches, which the servers combine into one log entry. */
+    void renewAllThatAreDueSoon() {
+        calls.renewTogether(() -> renewing.forEach(lease -> lease.renewIfDue(true)));
     }
 
     public void releaseLocksOnClose(boolean enabled) {

@@ -4,6 +4,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.Lease;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.FailureCodes;
+import io.balsa.client.internal.protocol.Fence;
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
@@ -19,7 +20,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease that is renewed in the background. Each renewal sets a timer for the next. Independently, the
+ * A lease that is renewed in the background. Each renewal sets a timer for the next, which also starts the client's other
+ * renewals that are due soon. Independently, the
  * {@link Supervisor} restarts overdue renewals, detects the loss, and retries reporting it until that succeeds.
  *
  * <pre>
@@ -98,6 +100,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
     private final RetryPacer.Job job;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final CompletableFuture<Boolean> stepDownRequest = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> revoked = new CompletableFuture<>();
     private volatile Consumer<String> beforeLost = why -> {};
     private volatile @Nullable String lock;
     private volatile boolean isLeadership;
@@ -121,11 +124,15 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
 
     /** When the next renewal is due; while one is in flight, its deadline. */
     private long renewAtNanos;
+    /** Whether the next renewal is a regular one, rather than in flight or a retry. */
+    private boolean isOnSchedule;
     /** The earliest time at which the supervisor may restart an overdue renewal or loss report. */
     private long repairAtNanos;
 
     /** Whether the lease was already lost at the supervisor's previous tick. */
     private boolean isLossOverdue;
+
+    private boolean isGivenUp;
 
     private @Nullable Thread worker;
 
@@ -190,11 +197,16 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         return !isAlive() && !isRenewed();
     }
 
-    synchronized void scheduleRenewal(boolean isEarly) {
-        long period = state == State.RESUMABLE && lock != null
+    synchronized void scheduleRenewal() {
+        renewIn(periodNanos() - (leases.nowNanos() - renewedAtNanos));
+        isOnSchedule = true;
+    }
+
+    // Guarded by this.
+    private long periodNanos() {
+        return state == State.RESUMABLE && lock != null
                 ? Math.min(quarterNanos, WAITER_PERIOD_NANOS_MAX)
                 : quarterNanos;
-        renewIn(period - (isEarly ? period / 8 : 0) - (leases.nowNanos() - renewedAtNanos));
     }
 
     /** Lets the lease expire without reporting a loss. It can still be closed. Takes effect even with a full heap. */
@@ -288,10 +300,14 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
      * Marks the due renewal as started, and returns its deadline. Returns 0 if none is due, for example because the
      * timer and the supervisor both triggered the same renewal and one of them has already started it.
      */
-    private synchronized long beginRenewal(long nowNanos) {
-        if (hasEnded() || nowNanos - renewAtNanos < 0) {
+    private synchronized long beginRenewal(long nowNanos, boolean mayBeEarly) {
+        // With half a period, any two leases of one TTL are renewed together from their second renewal on.
+        long earlyNanos = mayBeEarly ? periodNanos() / 2 : 0;
+        if (hasEnded() || nowNanos + earlyNanos - renewAtNanos < 0 || (mayBeEarly && !isOnSchedule)) {
             return 0;
         }
+        isOnSchedule = false;
+        disarm.run();
         // A holder must retry before its loss, and other leases before the servers expire them after an outage.
         long holderPauseNanos = Math.min(quarterNanos / 4, Math.max(leftNanos(), CALL_NANOS_MAX) / 10);
         job.pauseAtMost(state == State.ACTING ? holderPauseNanos : quarterNanos);
@@ -308,25 +324,39 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         }
     }
 
+    private synchronized boolean isRegularRenewalDue() {
+        return isOnSchedule && leases.nowNanos() - renewAtNanos >= 0;
+    }
+
     private void renew() {
         try {
+            if (isRegularRenewalDue()) {
+                leases.renewAllThatAreDueSoon();
+            }
+        } catch (Throwable internal) {
+            leases.supervisor().report(internal);
+        }
+        renewIfDue(false);
+    }
+
+    /** Starts the renewal that is due. If it {@code mayBeEarly}, it starts only a regular one. Never throws. */
+    void renewIfDue(boolean mayBeEarly) {
+        try {
             long sentAtNanos = leases.nowNanos();
-            long deadlineNanos = beginRenewal(sentAtNanos);
+            long deadlineNanos = beginRenewal(sentAtNanos, mayBeEarly);
             if (deadlineNanos > 0) {
-                // Leases that began together would overlap forever, so the next renewal of the later one comes early.
-                boolean isEarly = leases.wouldRenewalsOverlap();
                 var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos), job)
-                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, isEarly, failure));
+                        .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, failure));
             }
         } catch (Throwable internal) {
             leaveToSupervisor(internal);
         }
     }
 
-    private void renewalEnded(long sentAtNanos, boolean isEarly, @Nullable Throwable failure) {
+    private void renewalEnded(long sentAtNanos, @Nullable Throwable failure) {
         try {
             if (failure == null) {
-                renewed(sentAtNanos, isEarly);
+                renewed(sentAtNanos);
                 tellResumer(null);
             } else {
                 failed(failure);
@@ -358,13 +388,13 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         leases.supervisor().report(internal);
     }
 
-    private synchronized void renewed(long sentAtNanos, boolean isEarly) {
+    private synchronized void renewed(long sentAtNanos) {
         // Ignore a renewal that succeeds too late, because the loss may already have been reported.
         if (!hasEnded()) {
             renewedAtNanos = sentAtNanos;
             job.reset();
             lastFailure = "";
-            scheduleRenewal(isEarly);
+            scheduleRenewal();
         }
     }
 
@@ -426,6 +456,23 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         } catch (Throwable internal) {
             leases.supervisor().report(internal);
         }
+    }
+
+    /** Like {@link #lose}, for a loss that the lease's user has chosen, and that is therefore not logged. */
+    public void giveUp(String why) {
+        synchronized (this) {
+            isGivenUp |= isRenewed();
+        }
+        lose(why);
+    }
+
+    synchronized boolean isGivenUp() {
+        return isGivenUp;
+    }
+
+    /** Returns whether this is the lease with which the client has acquired a lock. */
+    boolean hasHeld(Fence fence) {
+        return wasHeld && id == fence.number() && fence.lock().equals(lock);
     }
 
     private synchronized void markLost(String why) {
@@ -577,8 +624,17 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
             }
         }
         if (mustRevoke) {
-            leases.releases().release(id, grantor, Duration.ofNanos(4 * quarterNanos), lock, releaseReason(wasOverdue));
+            var unused = leases.releases()
+                    .release(id, grantor, Duration.ofNanos(4 * quarterNanos), lock, releaseReason(wasOverdue))
+                    .thenRun(() -> revoked.complete(true));
+        } else {
+            revoked.complete(true);
         }
+    }
+
+    /** Returns a future that completes once the revocation that {@link #close} starts has ended. */
+    public CompletableFuture<Boolean> revoked() {
+        return revoked;
     }
 
     /** Notes that the servers no longer have the lease, so that closing it sends no request. */

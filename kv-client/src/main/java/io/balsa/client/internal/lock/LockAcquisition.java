@@ -19,6 +19,7 @@ import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.StepChain;
 import io.balsa.client.internal.support.TimeLimit;
+import io.balsa.client.internal.watch.SharedWatches;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -42,10 +43,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entry is {@linkplain RenewingLease#makeResumable resumable} until it holds the lock, so it keeps its position
  * through an outage. A long poll cannot tell a hung server from a busy lock, so it follows the entry's renewals.
+ *
+ * <p>Each long poll takes a connection. A client with many waits therefore replaces them with {@link SharedWait}s.
  */
 public final class LockAcquisition {
     /** The longest wait of one long poll. A longer wait is split into several polls. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(20);
+
+    /** A client with this many long polls in flight shares a watch for its further waits. */
+    private static final int POLLS_MAX = 4;
+
+    /** A shorter wait always polls, because a watch might not even start in that time. */
+    private static final Duration SHARED_WAIT_MIN = Duration.ofSeconds(2);
 
     /** Receives the state of a wait. The methods must not block. */
     public interface Progress {
@@ -76,6 +85,7 @@ public final class LockAcquisition {
     private final LockSpec lock;
     private final Calls calls;
     private final Leases leases;
+    private final SharedWatches watches;
     private final TimeLimit limit;
     private final LeaseLoss.Kind kind;
     private final Progress progress;
@@ -105,7 +115,14 @@ public final class LockAcquisition {
     /** Null in the two requesting states. */
     private volatile @Nullable RenewingLease queueEntry;
 
-    private volatile @Nullable CompletableFuture<Holder> poll;
+    /** Completes when the response to the last request for a queue entry has been handled. */
+    private volatile CompletableFuture<?> lastRequest = CompletableFuture.completedFuture(true);
+
+    /** Null unless the current queue entry has shared a watch. */
+    private volatile @Nullable SharedWait sharedWait;
+
+    private boolean hasOutlastedPoll;
+    private volatile @Nullable CompletableFuture<?> poll;
     private volatile BooleanSupplier isPollOutdated = () -> false;
     /** The last step that had to wait for a retry. It runs at most once. */
     private volatile Runnable delayedStep = () -> {};
@@ -116,10 +133,18 @@ public final class LockAcquisition {
     private String lastError = "";
 
     /** {@code kind} tells observers whether a loss concerns a lock or a leadership. */
-    LockAcquisition(LockSpec lock, Calls calls, Leases leases, Duration wait, LeaseLoss.Kind kind, Progress progress) {
+    LockAcquisition(
+            LockSpec lock,
+            Calls calls,
+            Leases leases,
+            SharedWatches watches,
+            Duration wait,
+            LeaseLoss.Kind kind,
+            Progress progress) {
         this.lock = lock;
         this.calls = calls;
         this.leases = leases;
+        this.watches = watches;
         this.job = leases.newJob();
         this.limit = leases.limit(wait);
         this.kind = kind;
@@ -129,7 +154,19 @@ public final class LockAcquisition {
         this.steps = new StepChain(leases.supervisor(), this::recover);
     }
 
-    CompletableFuture<Held> start() {
+    /** Returns the held lock. Cancelling it leaves the queue. */
+    public CompletableFuture<Held> result() {
+        return result;
+    }
+
+    /** Returns a future that completes when the queue entry of a cancelled acquisition, or its closed lock, is released. */
+    public CompletableFuture<?> released() {
+        return lastRequest
+                .handle((response, failure) -> true)
+                .thenCompose(handled -> leases.releases().ofLock(lock.name()));
+    }
+
+    LockAcquisition start() {
         // The caller may see the result and close the client before the cleanup below has run, so make close() wait for
         // that cleanup.
         CompletableFuture<Held> settled = result.whenComplete((held, failure) -> {
@@ -142,7 +179,7 @@ public final class LockAcquisition {
         });
         leases.lifecycle().track(settled, this::clientClosed);
         steps.start(this::begin);
-        return result;
+        return this;
     }
 
     /** Starts a request. A caller that does not wait first lets this client's own release of the lock finish. */
@@ -174,7 +211,7 @@ public final class LockAcquisition {
                 lock.request(true, options.withDeadline(deadline), target, leases.releases());
         CompletableFuture<LockCalls.LockResponse> response =
                 calls.startInternal(request.pacedInBackoff(job).reportingCluster(cluster -> grantor = cluster));
-        leases.lifecycle().track(response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
+        lastRequest = response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
             if (failure instanceof UnknownOutcomeException) {
                 undoRequest.set(() -> leases.releases().undo(lock.name(), request, target, lock.ttl()));
             }
@@ -187,7 +224,8 @@ public final class LockAcquisition {
             } else {
                 failed(failure, this::requestEntry);
             }
-        })));
+        }));
+        leases.lifecycle().track(lastRequest);
     }
 
     private void onEntryCreated(LockCalls.LockResponse lockResponse) {
@@ -222,7 +260,7 @@ public final class LockAcquisition {
         await(entry);
     }
 
-    /** Sends one long poll, which returns when the entry holds the lock. */
+    /** Waits up to {@link #WAIT_MAX} until the entry holds the lock. */
     private void await(RenewingLease entry) {
         if (isFinished()) {
             return;
@@ -232,8 +270,14 @@ public final class LockAcquisition {
             failWithTimeout("lock_held", lastError);
             return;
         }
-        Call<Holder> call = LockCalls.await(
-                        lock.name(), entry.id(), TimeLimit.min(left, WAIT_MAX), calls.pacer()::isBackingOff, options)
+        Duration wait = TimeLimit.min(left, WAIT_MAX);
+        SharedWait shared = sharedWait(entry, left);
+        if (shared != null && shared.isAvailable()) {
+            isPollOutdated = () -> false;
+            follow(entry, shared.await(wait), wait, () -> {});
+            return;
+        }
+        Call<Holder> call = LockCalls.await(lock.name(), entry.id(), wait, calls.pacer()::isBackingOff, options)
                 .onlyIn(entry.grantor());
         isPollOutdated = calls.isRouteOutdated();
         CompletableFuture<Holder> next = calls.startLongPoll(call.pacedBy(job));
@@ -241,11 +285,40 @@ public final class LockAcquisition {
         // Cancel the long poll once the caller's wait, plus one call deadline, has passed. During an outage, the poll
         // would otherwise keep retrying until its own, much later deadline.
         Runnable disarm = leases.schedule(left.plus(options.deadline()), () -> next.cancel(false));
+        follow(entry, next, call.options().deadline(), disarm);
+    }
+
+    /**
+     * Returns the entry's shared wait, or null if it polls. A long poll passes a lock on fastest, so the first few waits use
+     * one. After it has timed out, they move to a stream that the client has open anyway.
+     */
+    private @Nullable SharedWait sharedWait(RenewingLease entry, Duration left) {
+        if (sharedWait == null
+                && left.compareTo(SHARED_WAIT_MIN) >= 0
+                && (calls.longPolls() >= POLLS_MAX || (hasOutlastedPoll && watches.isInUse()))) {
+            sharedWait = new SharedWait(watches, leases, lock.name(), entry.id());
+            if (isFinished()) {
+                endSharedWait();
+            }
+        }
+        return sharedWait;
+    }
+
+    private void endSharedWait() {
+        SharedWait shared = sharedWait;
+        if (shared != null) {
+            shared.close();
+            sharedWait = null;
+        }
+    }
+
+    private <T> void follow(RenewingLease entry, CompletableFuture<T> next, Duration timeMax, Runnable ended) {
+        poll = next;
         if (isFinished() || entry.hasEnded()) {
             next.cancel(false);
         }
-        var unused = next.whenComplete(steps.after(next, call.options().deadline(), (holder, failure) -> {
-            disarm.run();
+        var unused = next.whenComplete(steps.after(next, timeMax, (holder, failure) -> {
+            ended.run();
             polled(entry, failure);
         }));
     }
@@ -269,6 +342,7 @@ public final class LockAcquisition {
         } else if (FailureCodes.code(failure).equals("lock_held")) {
             job.reset();
             progress.queued();
+            hasOutlastedPoll = true;
             lastError = String.valueOf(failure.getMessage());
             await(entry);
         } else {
@@ -278,6 +352,7 @@ public final class LockAcquisition {
 
     /** Hands the lock to the caller, unless the acquisition has already failed. */
     private void hold(RenewingLease entry) {
+        endSharedWait();
         HeldLock held = new HeldLock(lock.name(), leases.observed(kind, lock.name(), entry));
         Runnable report = () -> {
             result.complete(held);
@@ -388,6 +463,7 @@ public final class LockAcquisition {
     }
 
     private void leaveQueue() {
+        endSharedWait();
         RenewingLease left = queueEntry;
         Runnable undo = undoRequest.getAndSet(null);
         if (left != null) {
@@ -398,7 +474,7 @@ public final class LockAcquisition {
     }
 
     private void cancelPoll() {
-        CompletableFuture<Holder> running = poll;
+        CompletableFuture<?> running = poll;
         if (running != null) {
             running.cancel(false);
         }

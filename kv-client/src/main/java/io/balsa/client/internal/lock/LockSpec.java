@@ -33,13 +33,9 @@ public record LockSpec(String name, Duration ttl, String value) {
 
     /** Builds the request for this lock. If it {@code queues}, a lock that is held yields a queue entry. */
     Call<LockCalls.LockResponse> request(boolean queues, CallOptions options, Cluster cluster, LeaseRevoker releases) {
-        return LockCalls.acquire(
-                name,
-                ttl,
-                value,
-                queues,
-                options,
-                lease -> releases.release(lease.id(), cluster, lease.ttl(), null, null));
+        return LockCalls.acquire(name, ttl, value, queues, options, lease -> {
+            var unused = releases.release(lease.id(), cluster, lease.ttl(), null, null);
+        });
     }
 
     @Override

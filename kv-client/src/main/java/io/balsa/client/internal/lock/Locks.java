@@ -18,6 +18,7 @@ import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
+import io.balsa.client.internal.watch.SharedWatches;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,25 +28,28 @@ import java.util.function.Function;
 public final class Locks {
     private final Calls calls;
     private final Leases leases;
+    private final SharedWatches watches;
 
-    public Locks(Calls calls, Leases leases) {
+    public Locks(Calls calls, Leases leases, SharedWatches watches) {
+        this.watches = watches;
         this.calls = calls;
         this.leases = leases;
     }
 
     /** Queues for the lock. Cancelling the result leaves the queue. */
     public CompletableFuture<Held> acquire(LockSpec lock, Duration wait) {
-        return acquire(lock, wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED);
+        return acquire(lock, wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED)
+                .result();
     }
 
     /** Queues for the lock of an application's election, without a timeout. */
-    public CompletableFuture<Held> acquireLeadership(LockSpec lock, LockAcquisition.Progress progress) {
+    public LockAcquisition acquireLeadership(LockSpec lock, LockAcquisition.Progress progress) {
         return acquire(lock, TimeLimit.FOREVER, LeaseLoss.Kind.LEADERSHIP, progress);
     }
 
-    private CompletableFuture<Held> acquire(
+    private LockAcquisition acquire(
             LockSpec lock, Duration wait, LeaseLoss.Kind kind, LockAcquisition.Progress progress) {
-        return new LockAcquisition(lock, calls, leases, wait, kind, progress).start();
+        return new LockAcquisition(lock, calls, leases, watches, wait, kind, progress).start();
     }
 
     /** Acquires the lock if it is free, and returns empty otherwise. */

@@ -47,7 +47,7 @@ public final class RequestTarget {
         return encoded.equals(".") || encoded.equals("..") ? encoded.replace(".", "%2E") : encoded;
     }
 
-    static String encoded(byte[] bytes) {
+    public static String encoded(byte[] bytes) {
         RequestTarget target = path("");
         target.encode(bytes);
         return target.toString();

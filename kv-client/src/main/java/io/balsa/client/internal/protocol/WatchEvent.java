@@ -40,10 +40,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         return switch (members.type) {
             case "put" -> members.change(Change.put(members.item.toKeyValue()));
             case "delete" -> members.change(members.deletion());
-            // Reported as a delete of the lock's name, only to wake the listener. The listener then reads the current
-            // holder from a server, because the holder may have changed again.
-            case "lock" ->
-                members.change(Change.delete(Responses.key(members.name, "utf8"), members.numbers.need("revision")));
+            case "lock" -> members.change(members.lockChange());
             case "progress" ->
                 new WatchEvent(Type.PROGRESS, members.numbers.need("revision"), null, false, members.slow);
             case "compacted" -> new WatchEvent(Type.COMPACTED, 0, null, false);
@@ -59,6 +56,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         private final NumberFields numbers = new NumberFields();
         private String type = "";
         private String name = "";
+        private String holderValue = "";
         private boolean more;
         private boolean slow;
         private boolean expired;
@@ -74,9 +72,23 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
                 case "more" -> more = json.getBooleanValue();
                 case "previous" ->
                     previous = json.currentToken() == JsonToken.VALUE_NULL ? null : Responses.keyValue(json);
-                case "revision" -> numbers.read(member, json);
+                case "revision", "fence" -> numbers.read(member, json);
+                case "value" -> readValue(json);
                 default -> item.read(member, json);
             }
+        }
+
+        private void readValue(JsonParser json) throws IOException {
+            if (type.equals("lock")) {
+                holderValue = json.getText();
+            } else {
+                item.read("value", json);
+            }
+        }
+
+        private Change lockChange() throws IOException {
+            return LockChange.of(
+                    Responses.key(name, "utf8"), numbers.need("fence"), holderValue, numbers.need("revision"));
         }
 
         private Change deletion() throws IOException {

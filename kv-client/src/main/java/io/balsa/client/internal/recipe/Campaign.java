@@ -4,105 +4,111 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
 import io.balsa.client.Leadership;
 import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.HeldLock;
+import io.balsa.client.internal.lock.LockAcquisition;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.support.BackgroundLog;
-import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.LoggerNames;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.Tenure;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes part in an application's election, which has nothing to do with Raft's: one thread acquires the lock, runs the
- * leader's task, releases the lock, and starts again. It implements {@code LeaderElection}. Thread-safe.
+ * Takes part in an application's election, which has nothing to do with Raft's: it acquires the lock, runs the leader's
+ * task, releases the lock, and starts again. Only a term has a thread. It implements {@code LeaderElection}. Thread-safe.
+ *
+ * <p>Every event calls {@link #advance}, which derives the next action from the fields. The {@link Supervisor} calls it
+ * too if an internal error has dropped an event.
  */
-public final class Campaign {
+public final class Campaign extends Supervisor.Task {
     private static final Logger LOG = Logger.getLogger(LoggerNames.ELECTION);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
     /** A shorter term is followed by the same pause as a failure, because each term costs the cluster two writes. */
     private static final Duration TERM_MIN = Duration.ofMillis(100);
 
+    private final Calls calls;
     private final Locks locks;
+    private final Leases leases;
     private final LockSpec lock;
     private final Leadership work;
-    private final Thread thread;
     private final Lifecycle lifecycle;
-    private final Executor callbacks;
     private final RetryErrors errors;
+    private final @Nullable HealthMonitor monitor;
     private final BackgroundLog log = new BackgroundLog();
-    /** Confined to the election thread. */
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+    /** Confined to the terms' threads, which run one after another. */
     private boolean hasWarnedOfShortTerm;
 
     // Guarded by this.
     private boolean isClosed;
     private boolean isHealthy;
     private HealthMonitor.@Nullable Failure checkFailure;
+    /** The latest acquisition, which may have ended. */
+    private @Nullable LockAcquisition latest;
+    /** The result of {@link #latest} until it is withdrawn, and then null. */
     private @Nullable CompletableFuture<Held> acquisition;
-    /** The lock while the election thread runs {@link Leadership#lead} and may be interrupted, otherwise null. */
+    /** The thread of the current term, or null between terms. */
+    private @Nullable Thread thread;
+    /** The lock while {@link #thread} runs {@link Leadership#lead} and may be interrupted, otherwise null. */
     private @Nullable HeldLock held;
+    /** The earliest time to join the queue, on the clock of the leases. */
+    private long rejoinAtNanos;
+    /** The supervisor's ticks since there has been something to do. */
+    private int overdueTicks;
 
     public Campaign(ClientParts parts, LockSpec lock, HealthMonitor.@Nullable Settings check, Leadership work) {
-        Leases leases = parts.leases();
+        this.leases = parts.leases();
         this.work = Objects.requireNonNull(work, "work is null");
         this.lifecycle = leases.lifecycle();
         if (lifecycle.isClosed()) {
             throw Lifecycle.closed("elect " + OneLine.of(lock.name()));
         }
+        this.calls = parts.calls();
         this.locks = parts.locks();
         this.lock = lock;
-        this.callbacks = leases::runCallback;
         this.errors = new RetryErrors(
                 leases::nowNanos,
+                parts.outageWarnings(),
                 text -> leases.runCallback(
                         () -> log(Level.WARNING, "cannot join the election; retrying: " + text, null)));
         this.isHealthy = check == null;
-        HealthMonitor monitor = check == null
+        this.rejoinAtNanos = leases.nowNanos();
+        this.monitor = check == null
                 ? null
                 : new HealthMonitor(
                         check, leases.namedThreads("check", lock.name()), this::checkPassed, this::checkFailed);
-        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-        this.thread = leases.namedThreads("leader", lock.name()).newThread(() -> {
-            try (monitor) {
-                runElectionLoop();
-            } finally {
-                log.flush();
-                stopped.complete(true);
-            }
-        });
-        lifecycle.track(stopped, () -> clientClosed(monitor));
+        leases.supervisor().add(this);
+        lifecycle.track(stopped, this::clientClosed);
         if (monitor != null) {
             monitor.start();
         }
-        thread.start();
+        advance();
     }
 
-    /**
-     * Stops the health check, and wakes the election thread if it is waiting. A pending lock acquisition and a running
-     * leader task are stopped elsewhere during the client's shutdown.
-     */
-    private synchronized void clientClosed(@Nullable HealthMonitor monitor) {
+    /** Stops the health check. A running leader task is stopped elsewhere during the client's shutdown. */
+    private void clientClosed() {
         if (monitor != null) {
             monitor.close();
         }
-        notifyAll();
+        advance();
     }
 
     private void log(Level level, String text, @Nullable Throwable failure) {
@@ -133,74 +139,133 @@ public final class Campaign {
         boolean hasChanged = (checkFailure == null) != (failure == null);
         checkFailure = failure;
         isHealthy = failure == null;
-        if (!isHealthy && acquisition != null) {
-            acquisition.cancel(false); // Has no effect once the lock is held.
-        }
-        notifyAll();
+        advance();
         return hasChanged && !isClosed();
     }
 
-    /** Runs the election loop until it is closed. Survives any failure, including one in the error handling. */
-    private void runElectionLoop() {
-        while (true) {
-            try {
-                if (!campaignOnce()) {
-                    return;
-                }
-            } catch (Throwable failure) {
-                recover(failure);
-            }
-        }
-    }
-
-    /** Waits for leadership and runs the task once. Returns false if the election is closed. */
-    private boolean campaignOnce() throws InterruptedException, ExecutionException {
-        CompletableFuture<Held> next;
-        synchronized (this) {
-            withdraw();
-            while (!isHealthy && !isClosed()) {
-                errors.clear();
-                wait();
-            }
-            if (isClosed()) {
-                return false;
-            }
-            next = locks.acquireLeadership(lock, errors);
-            acquisition = next;
-        }
+    /** Takes the next action, if there is one. Never throws. */
+    private synchronized void advance() {
         try {
-            lead((HeldLock) FutureWaits.get(next));
-        } catch (InterruptedException | CancellationException closedOrUnhealthy) {
-            // The next iteration cancels the acquisition.
-        } catch (ExecutionException failed) {
-            if (!(failed.getCause() instanceof BalsaException rejection)) {
-                throw failed;
+            if (thread == null) {
+                act();
             }
-            withdraw();
-            if (!isClosed()) {
-                errors.rejected(rejection);
-                pause();
-            }
+        } catch (Throwable internal) {
+            pause();
+            leases.supervisor().report(internal);
         }
-        return true;
     }
 
-    /** Releases the queue entry or leadership of the previous iteration, if there is one. */
+    // Guarded by this.
+    private void act() {
+        CompletableFuture<Held> joined = acquisition;
+        if (isClosed() || !isHealthy) {
+            leave();
+        } else if (joined == null && !isPaused()) {
+            LockAcquisition next = locks.acquireLeadership(lock, errors);
+            latest = next;
+            acquisition = next.result();
+            var unused = next.result().whenComplete((won, failure) -> advance());
+        } else if (joined != null && joined.isCompletedExceptionally()) {
+            rejected(joined.handle((won, failure) -> failure).join());
+        } else if (joined != null && joined.isDone()) {
+            startTerm((HeldLock) joined.join());
+        }
+    }
+
+    // Guarded by this.
+    private void leave() {
+        CompletableFuture<Held> joined = acquisition;
+        if (checkFailure != null
+                && joined != null
+                && joined.exceptionally(failure -> null).getNow(null) instanceof HeldLock won) {
+            won.explain(Tenure.Cause.CHECK_FAILED, checkFailure.summary());
+        }
+        withdraw();
+        if (!isClosed()) {
+            errors.clear();
+            return;
+        }
+        if (monitor != null) {
+            monitor.close();
+        }
+        stopped.complete(true);
+        leases.supervisor().remove(this);
+    }
+
+    // Guarded by this.
+    private void rejected(Throwable failure) {
+        withdraw();
+        pause();
+        if (failure instanceof BalsaException rejection) {
+            errors.rejected(rejection);
+        } else {
+            leases.runCallback(() -> log(Level.WARNING, "the candidate failed; rejoining the election", failure));
+        }
+    }
+
+    // Guarded by this.
+    private void startTerm(HeldLock won) {
+        try {
+            Thread term = leases.namedThreads("leader", lock.name()).newThread(() -> runTerm(won));
+            term.start();
+            thread = term;
+        } catch (RuntimeException | Error noThread) {
+            withdraw(); // Another candidate may be able to lead.
+            throw noThread;
+        }
+    }
+
+    /** Releases the queue entry or the leadership, if there is one. */
     private synchronized void withdraw() {
-        if (acquisition != null) {
-            Futures.discard(acquisition);
+        CompletableFuture<Held> joined = acquisition;
+        if (joined != null) {
+            Futures.discard(joined);
             acquisition = null;
         }
     }
 
-    private void recover(Throwable failure) {
-        try {
-            pause();
-            withdraw();
-            log(Level.WARNING, "the candidate failed; rejoining the election", failure);
-        } catch (Throwable again) {
-            // Probably still out of memory. The next iteration releases the lock.
+    @Override
+    protected synchronized void repair(long nowNanos) {
+        CompletableFuture<Held> joined = acquisition;
+        boolean mayJoin = isHealthy && !isClosed();
+        boolean hasWork = joined == null ? isClosed() || (mayJoin && !isPaused()) : joined.isDone() || !mayJoin;
+        overdueTicks = thread == null && hasWork ? overdueTicks + 1 : 0;
+        if (overdueTicks % 10 == 1) {
+            leases.supervisor().execute(this::advance);
         }
+    }
+
+    /** Runs the task once. Survives any failure, including one in the error handling. */
+    private void runTerm(HeldLock won) {
+        try {
+            lead(won);
+        } catch (Throwable failure) {
+            pause();
+            leases.supervisor().report(failure);
+        }
+        while (!endTerm()) {
+            LockSupport.parkNanos(Supervisor.TICK_NANOS);
+        }
+    }
+
+    /** Returns false if that has failed, probably for lack of memory. */
+    private boolean endTerm() {
+        try {
+            synchronized (this) {
+                held = null;
+                withdraw();
+            }
+            if (isClosed()) {
+                log.flush();
+            }
+        } catch (Throwable failure) {
+            return false;
+        }
+        synchronized (this) {
+            thread = null;
+            advance();
+        }
+        return true;
     }
 
     private void lead(HeldLock won) {
@@ -217,8 +282,8 @@ public final class Campaign {
         }
         Throwable failure = null;
         try {
-            lease.interruptOnLoss(thread);
-            var unused = lease.stepDownRequest().thenRunAsync(() -> giveWay(won), callbacks);
+            lease.interruptOnLoss(Thread.currentThread());
+            var unused = lease.stepDownRequest().thenRunAsync(() -> giveWay(won), leases::runCallback);
             work.lead(won);
         } catch (InterruptedException asked) {
             // An interrupt is the normal way to end the task, whichever thread sent it.
@@ -242,7 +307,7 @@ public final class Campaign {
             log(Level.WARNING, "the leader's task failed; resigning leadership", failure);
             pause(); // Lets other candidates go first, and avoids flooding the log.
         } else if (wasShort && !isClosed()) {
-            if (!hasWarnedOfShortTerm) {
+            if (!hasWarnedOfShortTerm && !wasStopped) {
                 hasWarnedOfShortTerm = true;
                 log(
                         Level.WARNING,
@@ -259,7 +324,7 @@ public final class Campaign {
         asked.drain();
         synchronized (this) {
             asked.beginResigning();
-            if (asked.equals(held)) {
+            if (asked.equals(held) && thread != null) {
                 thread.interrupt();
             }
         }
@@ -277,17 +342,14 @@ public final class Campaign {
         return isClosed || lifecycle.isClosed();
     }
 
+    /** Delays the next attempt to join. The supervisor ends the pause. Does not allocate. */
     private synchronized void pause() {
-        long end = System.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
-        try {
-            long left = PAUSE_AFTER_FAILURE.toMillis();
-            while (!isClosed() && left > 0) {
-                wait(left);
-                left = (end - System.nanoTime()) / 1_000_000;
-            }
-        } catch (InterruptedException closed) {
-            // The election loop checks whether it was closed.
-        }
+        rejoinAtNanos = leases.nowNanos() + PAUSE_AFTER_FAILURE.toNanos();
+    }
+
+    // Guarded by this.
+    private boolean isPaused() {
+        return leases.nowNanos() - rejoinAtNanos < 0;
     }
 
     public boolean isLeader() {
@@ -310,7 +372,7 @@ public final class Campaign {
     /** Marks the lock as lost, if this candidate holds it. */
     public void stepDown(String reason) {
         if (currentLock() instanceof HeldLock current) {
-            current.lease().lose(reason);
+            current.lease().giveUp(reason);
         }
     }
 
@@ -318,28 +380,35 @@ public final class Campaign {
         return held;
     }
 
-    /** Leaves the election, and waits for the task unless the task itself calls this method. */
+    /** Leaves the election, and waits for the task and the release, unless the task itself calls this method. */
     public void close() {
+        Thread term;
+        LockAcquisition last;
         synchronized (this) {
             isClosed = true;
-            if (acquisition != null) {
-                acquisition.cancel(false);
-            }
+            term = thread;
+            last = latest;
             if (held != null) {
                 held.beginResigning();
             }
-            if (held != null && Thread.currentThread() != thread) {
-                thread.interrupt();
+            if (Thread.currentThread() == term) {
+                return;
             }
-            notifyAll();
-        }
-        if (Thread.currentThread() == thread) {
-            return;
+            if (held != null && term != null) {
+                term.interrupt();
+            }
+            advance();
         }
         try {
-            thread.join();
+            if (term != null) {
+                term.join();
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
+        if (last != null && !Thread.currentThread().isInterrupted()) {
+            calls.awaitRelease(last.released());
+        }
+        log.flush();
     }
 }

@@ -1,7 +1,9 @@
 package io.balsa.client.internal.recipe;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.lock.LockAcquisition;
+import io.balsa.client.internal.support.OutageWarnings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -10,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Remembers why a candidate or a registration is failing, and warns periodically while that lasts. Thread-safe. */
 public final class RetryErrors implements LockAcquisition.Progress {
-    static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
+    static final Duration WARNING_INTERVAL = OutageWarnings.INTERVAL;
 
     private final LongSupplier nanos;
+    private final OutageWarnings outage;
     private final Consumer<String> warn;
 
     // Guarded by this.
@@ -21,7 +24,8 @@ public final class RetryErrors implements LockAcquisition.Progress {
     private long warnedAtNanos;
 
     /** Creates an instance without errors. {@code warn} must not block. */
-    public RetryErrors(LongSupplier nanos, Consumer<String> warn) {
+    public RetryErrors(LongSupplier nanos, OutageWarnings outage, Consumer<String> warn) {
+        this.outage = outage;
         this.nanos = nanos;
         this.warn = warn;
     }
@@ -32,6 +36,9 @@ public final class RetryErrors implements LockAcquisition.Progress {
     }
 
     synchronized void clear() {
+        if (last != null && FailureCodes.isTransient(last)) {
+            outage.outageEnded();
+        }
         last = null;
         rejection = null;
     }
@@ -43,7 +50,9 @@ public final class RetryErrors implements LockAcquisition.Progress {
         last = error;
         if (isNew || now - warnedAtNanos >= WARNING_INTERVAL.toNanos()) {
             warnedAtNanos = now;
-            warn.accept(String.valueOf(error.getMessage()));
+            if (!FailureCodes.isTransient(error) || outage.tryWarn()) {
+                warn.accept(String.valueOf(error.getMessage()));
+            }
         }
     }
 

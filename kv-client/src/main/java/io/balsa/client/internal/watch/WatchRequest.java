@@ -33,9 +33,14 @@ public record WatchRequest(List<Selector> selectors, boolean isInitial, long fir
         return of("key", key);
     }
 
-    /** Selects the holder of a lock. The events only signal that the holder has changed. */
+    /** Selects the holder of a lock. Its events are {@code LockChange}s. */
     public static WatchRequest lock(String name) {
         return of("lock", Key.of(name));
+    }
+
+    /** Selects the holders of the locks with a prefix, or of all locks if it is empty. */
+    public static WatchRequest lockPrefix(String prefix) {
+        return of("lockPrefix", prefix.isEmpty() ? null : Key.of(prefix));
     }
 
     private static WatchRequest of(String selector, @Nullable Key key) {

@@ -69,7 +69,8 @@ final class WaiterOutageTest {
     }
 
     private CompletableFuture<Held> queue(LockAcquisition.Progress progress) {
-        CompletableFuture<Held> held = client.parts.locks().acquireLeadership(spec(), progress);
+        CompletableFuture<Held> held =
+                client.parts.locks().acquireLeadership(spec(), progress).result();
         client.next("/v1/locks").respond(granted(202, "lease"));
         return held;
     }
@@ -110,7 +111,7 @@ final class WaiterOutageTest {
 
     @Test
     void waiterKeepsItsEntryThroughALongOutageWithFewRequests() throws Exception {
-        RetryErrors errors = new RetryErrors(client.clock::nanoTime, warning -> {});
+        RetryErrors errors = new RetryErrors(client.clock::nanoTime, client.parts.outageWarnings(), warning -> {});
         CompletableFuture<Held> held = queue(errors);
 
         List<Sent> sent = run(9_900, request -> NO_LEADER);

@@ -8,6 +8,7 @@ import io.balsa.client.FakeServer;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.ManualClock;
 import io.balsa.client.NotAppliedException;
+import io.balsa.client.internal.support.OutageWarnings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ final class RetryErrorsTest {
     void warningIsRepeatedPeriodicallyAndForANewCause() {
         ManualClock clock = new ManualClock();
         List<String> warnings = new ArrayList<>();
-        RetryErrors errors = new RetryErrors(clock::nanoTime, warnings::add);
+        RetryErrors errors = new RetryErrors(clock::nanoTime, new OutageWarnings(clock::nanoTime), warnings::add);
         errors.retrying(new NotAppliedException("deadline", "first"));
         errors.retrying(new NotAppliedException("deadline", "suppressed"));
         clock.advance(RetryErrors.WARNING_INTERVAL);
@@ -55,5 +56,24 @@ final class RetryErrorsTest {
         errors.queued();
         assertThat(errors.rejection()).isEmpty();
         assertThat(errors.last()).isEmpty();
+    }
+
+    @Test
+    void oneOutageIsOneWarningButEachRejectionIsLogged() {
+        ManualClock clock = new ManualClock();
+        OutageWarnings outage = new OutageWarnings(clock::nanoTime);
+        List<String> warnings = new ArrayList<>();
+        RetryErrors first = new RetryErrors(clock::nanoTime, outage, warnings::add);
+        RetryErrors second = new RetryErrors(clock::nanoTime, outage, warnings::add);
+        first.retrying(new NotAppliedException("deadline", "outage"));
+        second.retrying(new NotAppliedException("unreachable", "same outage"));
+        assertThat(second.last()).isPresent();
+        first.queued();
+        second.queued();
+        second.retrying(new NotAppliedException("deadline", "next outage"));
+        first.rejected(new NotAppliedException("forbidden", "rejection"));
+        assertThat(warnings)
+                .map(text -> text.replaceFirst(".*: ", ""))
+                .containsExactly("outage", "next outage", "rejection");
     }
 }

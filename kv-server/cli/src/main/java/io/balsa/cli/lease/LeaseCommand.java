@@ -2,6 +2,7 @@ package io.balsa.cli.lease;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.plan.Values;
+import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
@@ -169,6 +170,7 @@ public final class LeaseCommand {
             if (once) {
                 return ExitCodes.OK;
             }
+            Messages.silenceLosses();
             try {
                 String why = lease.lost().get();
                 report("lease " + id + " is lost: " + why);

@@ -3,7 +3,9 @@ package io.balsa.cli.supervisor;
 import io.balsa.base.logging.LogQueue;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.LeaseLoss;
 import java.io.PrintWriter;
+import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Messages implements AutoCloseable {
     private static final Logger CLIENT_LOG = Logger.getLogger(BalsaClient.class.getName());
+    private static final Logger LOSS_LOG = Logger.getLogger(LeaseLoss.class.getName());
     /** Normally keeps a message in order with the program's output, and within the time that it may use the terminal. */
     private static final long WAIT_MILLIS = 100;
 
@@ -24,10 +27,16 @@ public final class Messages implements AutoCloseable {
         this.err = err;
         this.queue =
                 new LogQueue(count -> err.println("balsa: dropped " + count + " messages that were not read in time"));
+        silenceLosses();
         CLIENT_LOG.setFilter(entry -> {
             queue.add(line(textOf(entry)), false);
             return false;
         });
+    }
+
+    /** Stops the client from logging lost leases, for a command that reports them itself. */
+    public static void silenceLosses() {
+        LOSS_LOG.setLevel(Level.OFF);
     }
 
     public static String textOf(LogRecord entry) {

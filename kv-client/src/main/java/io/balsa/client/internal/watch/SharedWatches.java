@@ -1,0 +1,231 @@
+package io.balsa.client.internal.watch;
+
+import io.balsa.client.ForbiddenException;
+import io.balsa.client.Key;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.internal.protocol.RequestTarget;
+import io.balsa.client.internal.support.BackgroundLog;
+import io.balsa.client.internal.support.Supervisor;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Follows many single keys and locks with few streams, for a client's registrations and waits. A watch cannot change what
+ * it selects, so a new topic gets a new stream, which takes over the topics of streams that have room. Thread-safe.
+ */
+public final class SharedWatches extends Supervisor.Task {
+    /** The servers' limit. */
+    private static final int SELECTORS_MAX = 64;
+    /** Half of what proxies commonly accept as a request line. */
+    private static final int QUERY_CHARS_MAX = 4_000;
+
+    private static final long RETRY_DENIED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Watches watches;
+    private final BackgroundLog log = new BackgroundLog();
+
+    // Guarded by this.
+    private final Map<WatchRequest.Selector, Subscription.Topic> topics = new HashMap<>();
+    /** The topics that wait for a stream. They collect while another is starting, so that a burst opens full streams. */
+    private final Set<Subscription.Topic> pending = new LinkedHashSet<>();
+
+    private final List<SharedStream> streams = new ArrayList<>();
+    private long lastKeySubscription;
+    private boolean hasWarned;
+
+    public SharedWatches(Watches watches) {
+        this.watches = watches;
+        watches.supervisor.add(this);
+    }
+
+    /** Follows a key. {@code listener} runs when something may have changed, and must not block. */
+    public synchronized Subscription ofKey(Key key, Runnable listener) {
+        return subscribe(new WatchRequest.Selector("key", key), ++lastKeySubscription, listener);
+    }
+
+    /** Like {@link #ofKey}, for the queue entry {@code fence}. The listener does not learn of other holders. */
+    public synchronized Subscription ofLock(String name, long fence, Runnable listener) {
+        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), fence, listener);
+    }
+
+    /** Returns whether a stream is open, which a further subscription may be able to share. */
+    public synchronized boolean isInUse() {
+        return !streams.isEmpty();
+    }
+
+    private Subscription subscribe(WatchRequest.Selector selector, long id, Runnable listener) {
+        Subscription.Topic topic = topics.computeIfAbsent(selector, Subscription.Topic::new);
+        Subscription subscription = new Subscription(this, topic, id, listener);
+        if (topic.stream == null) {
+            pending.add(topic);
+        }
+        topic.subscriptions.put(id, subscription);
+        try {
+            openPending();
+        } catch (RuntimeException | Error closedOrOutOfMemory) {
+            watches.supervisor.report(closedOrOutOfMemory); // The next repair tries again.
+        }
+        return subscription;
+    }
+
+    /** A topic stays in its stream until that is replaced, because removing it would need a new one. */
+    synchronized void unsubscribe(Subscription subscription) {
+        Subscription.Topic topic = subscription.topic;
+        if (!topic.subscriptions.remove(subscription.id, subscription) || !topic.subscriptions.isEmpty()) {
+            return;
+        }
+        SharedStream stream = topic.stream;
+        if (stream == null) {
+            pending.remove(topic);
+            topics.remove(topic.selector);
+        } else if (stream.topics.values().stream().noneMatch(stream::isUsed)) {
+            discard(stream);
+        }
+    }
+
+    synchronized void openPending() {
+        while (!pending.isEmpty()
+                && (pending.size() >= SELECTORS_MAX || streams.stream().noneMatch(SharedWatches::isStarting))) {
+            List<Subscription.Topic> group = new ArrayList<>();
+            int chars = 0;
+            for (Subscription.Topic topic : pending) {
+                if (!group.isEmpty() && !fits(group.size() + 1, chars + queryChars(topic))) {
+                    break;
+                }
+                group.add(topic);
+                chars += queryChars(topic);
+            }
+            for (SharedStream stream : streams) {
+                boolean mayMove = group.size() < SELECTORS_MAX
+                        && !isStarting(stream)
+                        && stream.phase != SharedStream.Phase.DENIED;
+                List<Subscription.Topic> used = mayMove ? stream.usedTopics() : List.of();
+                int more = used.stream().mapToInt(SharedWatches::queryChars).sum();
+                if (fits(group.size() + used.size(), chars + more)) {
+                    group.addAll(used);
+                    chars += more;
+                }
+            }
+            open(group);
+        }
+    }
+
+    private static boolean isStarting(SharedStream stream) {
+        return stream.phase == SharedStream.Phase.STARTING && !stream.isFailing;
+    }
+
+    private static boolean fits(int selectors, int queryChars) {
+        return selectors <= SELECTORS_MAX && queryChars <= QUERY_CHARS_MAX;
+    }
+
+    private static int queryChars(Subscription.Topic topic) {
+        return "&lock=".length()
+                + RequestTarget.encoded(
+                                Objects.requireNonNull(topic.selector.key()).bytes())
+                        .length();
+    }
+
+    /** Opens a stream for these topics, and closes the streams that they leave unused. */
+    private void open(List<Subscription.Topic> group) {
+        // Its users need not wait to find out that it fails like the others.
+        boolean isFailing =
+                streams.stream().anyMatch(other -> other.isFailing && other.phase != SharedStream.Phase.DENIED)
+                        || group.stream().anyMatch(topic -> topic.stream != null && topic.stream.isFailing);
+        SharedStream stream = new SharedStream(this, watches.endpoints.cluster(), watches.timer.nanoTime(), isFailing);
+        Set<SharedStream> left = new HashSet<>();
+        for (Subscription.Topic topic : group) {
+            stream.topics.put(topic.selector, topic);
+            Optional.ofNullable(topic.stream).ifPresent(left::add);
+        }
+        streams.add(stream);
+        for (Subscription.Topic topic : group) {
+            topic.stream = stream;
+            pending.remove(topic);
+        }
+        left.stream().filter(old -> old.usedTopics().isEmpty()).forEach(this::discard);
+        stream.open(watches);
+    }
+
+    private void discard(SharedStream stream) {
+        for (Subscription.Topic topic : stream.topics.values()) {
+            if (stream.equals(topic.stream)) {
+                topics.remove(topic.selector);
+                topic.stream = null;
+            }
+        }
+        streams.remove(stream);
+        stream.close();
+    }
+
+    /** Halves a stream that lacks a permission until the topics that lack it are alone. */
+    synchronized void denied(SharedStream stream, NotAppliedException reason) {
+        List<Subscription.Topic> used = stream.usedTopics();
+        if (reason instanceof ForbiddenException && stream.topics.size() > 1 && !used.isEmpty()) {
+            open(used.subList(used.size() / 2, used.size()));
+            if (used.size() > 1) {
+                open(used.subList(0, used.size() / 2));
+            }
+        } else if (!used.isEmpty()) {
+            stream.phase = SharedStream.Phase.DENIED;
+            stream.sinceNanos = watches.timer.nanoTime();
+            stream.lastFailure = String.valueOf(reason.getMessage());
+            markFailing(stream);
+        }
+    }
+
+    private void markFailing(SharedStream stream) {
+        List<Subscription> affected = stream.subscriptions();
+        stream.isFailing = true;
+        watches.run(() -> wake(affected));
+        if (!hasWarned) {
+            hasWarned = true;
+            String text = "the watch of this client's registrations and waits fails, so it polls instead: "
+                    + stream.lastFailure;
+            watches.run(() -> log.warn(text, null));
+        }
+    }
+
+    static void wake(List<Subscription> subscriptions) {
+        subscriptions.forEach(subscription -> subscription.listener.run());
+    }
+
+    @Override
+    protected synchronized void repair(long unusedNanos) {
+        if (watches.isClosing()) {
+            return;
+        }
+        long nowNanos = watches.timer.nanoTime();
+        for (int i = streams.size() - 1; i >= 0; i = Math.min(i, streams.size()) - 1) {
+            check(streams.get(i), nowNanos);
+        }
+        hasWarned = hasWarned && streams.stream().anyMatch(stream -> stream.isFailing);
+        openPending();
+    }
+
+    private void check(SharedStream stream, long nowNanos) {
+        boolean isDenied = stream.phase == SharedStream.Phase.DENIED;
+        if (stream.isOutdated() || (isDenied && nowNanos - stream.sinceNanos > RETRY_DENIED_NANOS)) {
+            List<Subscription.Topic> used = stream.usedTopics();
+            if (used.isEmpty()) {
+                discard(stream);
+            } else {
+                open(used);
+            }
+        } else if (!isDenied) {
+            stream.open(watches);
+            if (stream.phase == SharedStream.Phase.LIVE || watches.pacer.isBackingOff()) {
+                stream.sinceNanos = nowNanos;
+            } else if (!stream.isFailing && nowNanos - stream.sinceNanos > watches.pacer.newConnectionNanos()) {
+                markFailing(stream);
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.balsa.client.internal.watch;
+
+import io.balsa.client.KeyValue;
+import io.balsa.client.internal.routing.Cluster;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One user's interest in a key or a lock, which {@link SharedWatches} follows for it. Thread-safe. */
+public final class Subscription implements AutoCloseable {
+    /**
+     * What a watch has last shown.
+     *
+     * @param revision a revision at which this was true
+     * @param entry the key, or null if it is absent. For a lock, its lease is the holder's fencing token
+     */
+    public record Sighting(long revision, @Nullable KeyValue entry) {}
+
+    /** The subscriptions of one key or lock. Changed under the lock of {@link SharedWatches}. */
+    static final class Topic {
+        final WatchRequest.Selector selector;
+        /** By ID. Empty if the stream has outlasted the last one. */
+        final Map<Long, Subscription> subscriptions = new HashMap<>(2);
+        /** Null until a stream has been opened for the topic. */
+        volatile @Nullable SharedStream stream;
+
+        private volatile @Nullable Seen seen;
+
+        private record Seen(Cluster cluster, Sighting sighting) {}
+
+        Topic(WatchRequest.Selector selector) {
+            this.selector = selector;
+        }
+
+        void see(Cluster cluster, long revision, @Nullable KeyValue entry) {
+            seen = new Seen(cluster, new Sighting(revision, entry));
+        }
+    }
+
+    final Topic topic;
+    /** For a lock, the fencing token that is waited for. */
+    final long id;
+
+    final Runnable listener;
+    private final SharedWatches owner;
+
+    Subscription(SharedWatches owner, Topic topic, long id, Runnable listener) {
+        this.owner = owner;
+        this.topic = topic;
+        this.id = id;
+        this.listener = listener;
+    }
+
+    /** Returns the latest state, or null if the current cluster has not shown one yet. */
+    public @Nullable Sighting last() {
+        Topic.Seen seen = topic.seen;
+        return seen == null || seen.cluster.isReplaced() ? null : seen.sighting;
+    }
+
+    /** Returns whether a server is delivering the changes. */
+    public boolean isLive() {
+        SharedStream stream = topic.stream;
+        return stream != null && stream.phase == SharedStream.Phase.LIVE;
+    }
+
+    /** Returns whether the watch fails although the servers respond, so that its user must ask them instead. */
+    public boolean isFailing() {
+        SharedStream stream = topic.stream;
+        return stream != null && stream.isFailing;
+    }
+
+    @Override
+    public void close() {
+        owner.unsubscribe(this);
+    }
+}
