@@ -13,13 +13,24 @@
 
 (def ^:private notification-timeout-ms 30000)
 
+(defn- occupy-long-polls!
+  "Takes a lock of its own, and waits for it four more times. The client's other waits then use a shared watch, and its
+  renewals share batches."
+  [^BalsaClient client]
+  (let [hour (Duration/ofHours 1)
+        lock (.ttl (.lock client (str "busy/" (random-uuid))) hour)]
+    (dotimes [_ 5]
+      (.acquireAsync lock hour))))
+
 (defn- connect!
-  "Creates the client. If the application takes part in an election, also registers an onChange listener that appends each
-  new leader's fencing token to :observed."
+  "Creates the client, which is busy with other waits two times out of three. If the application takes part in an election,
+  also registers an onChange listener that appends each new leader's fencing token to :observed."
   [state]
   (let [{:keys [recipe resource]} @state
         client (base/connect @state)
         observed (atom [])]
+    (when (pos? (rand-int 3))
+      (occupy-long-polls! client))
     (when (= :election recipe)
       (.onChange (.lock client resource)
                  (reify Consumer
