@@ -15,8 +15,11 @@ import java.util.Objects;
  * <p>A barrier opens once and stays open for a day, during which later callers pass immediately. Use a new name for
  * each round.
  *
- * <p>Each party is stored as a key with a lease under {@code barriers/NAME/}, so a crashed party stops counting after
- * 15 seconds.
+ * <p>A party counts only if it is alive after the last one has arrived, so a crashed party and its restarted process do
+ * not count twice. A client of release 0.9.0 or earlier does not check this: it opens the barrier for all parties even
+ * if one has crashed in the last 15 seconds.
+ *
+ * <p>Each party is stored as keys with a lease under {@code barriers/NAME/}.
  */
 public final class Barrier {
     private static final int PARTIES_MAX = 100;
@@ -38,7 +41,8 @@ public final class Barrier {
      * Waits until all parties have arrived, and keeps waiting during server outages. A party that times out or is
      * interrupted withdraws. If the barrier has already opened by then, the party passes with the others.
      *
-     * @param wait the maximum time to wait
+     * @param wait the maximum time to wait for the other parties. If all have arrived by then, they get another 1 to 5
+     *     seconds, a fifth of the client's deadline, to confirm that they are alive
      * @throws NotAppliedException with the code {@code barrier_closed} on timeout, {@code count_mismatch} if earlier
      *     callers specified a different number of parties, {@code deadline} if the servers were unavailable,
      *     {@code interrupted} or {@code closed}

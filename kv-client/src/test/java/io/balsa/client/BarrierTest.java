@@ -46,6 +46,9 @@ final class BarrierTest {
         if (request.method().equals("POST")) {
             return Response.json(201, party(1));
         }
+        if (target.contains("seen")) {
+            return Response.json(200, "{\"items\":[" + party(2).replace("party", "seen") + "],\"more\":false}");
+        }
         return target.contains("prefix=")
                 ? Response.json(200, "{\"items\":[" + party(1) + "," + party(2) + "],\"more\":false}")
                 : Response.problem(404, "key_not_found", "not_applied", false);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
+import io.balsa.client.CallOption;
 import io.balsa.client.Changes;
 import io.balsa.client.Held;
 import io.balsa.client.LeaderElection;
+import io.balsa.client.Lease;
 import io.balsa.client.ListQuery;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
@@ -177,6 +179,43 @@ final class RecipeGuaranteesTest {
         assertFails("count_mismatch", () -> client.barrier("round", 5).await(LONG));
     }
 
+    @Test
+    void crashedPartyNeitherCountsNorBlocksTheOthers() {
+        try (Lease crashed = client.lease(LONG)) {
+            String party = client.append("barriers/crash/party/", "2", CallOption.lease(crashed))
+                    .key()
+                    .toString();
+            // It has confirmed an earlier arrival, which proves nothing about the next one.
+            client.put(party.replace("party", "seen"), party.substring(party.length() - 20), CallOption.lease(crashed));
+
+            assertFails("barrier_closed", () -> client.barrier("crash", 2).await(Duration.ZERO));
+
+            CompletableFuture<Void> restarted = arrive("crash");
+            client.barrier("crash", 2).await(LONG);
+            assertThat(restarted).succeedsWithin(LONG);
+        }
+    }
+
+    /** Release 0.9.0 never confirms, and opens the barrier when it sees enough parties. */
+    @Test
+    void partyPassesWhenAnOlderClientOpensTheBarrier() {
+        try (Lease older = client.lease(LONG)) {
+            client.append("barriers/mixed/party/", "2", CallOption.lease(older));
+            CompletableFuture<Void> newer = arrive("mixed");
+            RecipeServer.eventually(
+                    () -> layout("barriers/mixed/").equals(List.of("party/N=2", "party/N=2", "seen/N=N")));
+
+            client.put("barriers/mixed/open", "2", CallOption.lease(older));
+
+            assertThat(newer).succeedsWithin(LONG);
+        }
+    }
+
+    private static CompletableFuture<Void> arrive(String barrier) {
+        return CompletableFuture.runAsync(
+                () -> client.barrier(barrier, 2).await(LONG), task -> new Thread(task).start());
+    }
+
     /** Clients of different releases exclude each other only while they agree on these names. */
     @Test
     void recipesKeepTheirKeysAndLocks() throws Exception {
@@ -210,8 +249,8 @@ final class RecipeGuaranteesTest {
     /** Returns the keys below a prefix with their values, and {@code N} for a revision of 20 digits. */
     private static List<String> layout(String prefix) {
         return client.list(ListQuery.prefix(prefix))
-                .map(item -> item.key().toString().substring(prefix.length()).replaceAll("\\d{20}", "N") + "="
-                        + item.valueText())
+                .map(item -> (item.key().toString().substring(prefix.length()) + "=" + item.valueText())
+                        .replaceAll("\\d{20}", "N"))
                 .toList();
     }
 

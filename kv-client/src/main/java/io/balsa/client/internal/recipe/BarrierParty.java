@@ -7,11 +7,13 @@ import io.balsa.client.Lease;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Call;
+import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.protocol.TxnComparison;
 import io.balsa.client.internal.protocol.TxnRequest;
@@ -21,17 +23,29 @@ import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.request.TxnCalls;
 import io.balsa.client.internal.support.TimeLimit;
+import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One party at a {@code Barrier}, for the lifetime of one lease. Each party writes its own key. A party that sees the
- * keys of all parties opens the barrier by writing the key {@code open}, in a transaction that checks that those keys
- * still exist.
+ * One party at a {@code Barrier}, for the lifetime of one lease.
+ *
+ * <ol>
+ *   <li>Each party writes its key {@code party/ID}, where the ID is the revision of that write.
+ *   <li>A crashed party's key remains for its TTL. Therefore, a party that sees enough keys confirms that it is alive: it
+ *       writes the newest party's ID to {@code seen/ID}. A delayed write cannot confirm a later arrival.
+ *   <li>A party that sees the confirmations of enough others opens the barrier by writing the key {@code open}, in a
+ *       transaction that checks that their keys still exist.
+ * </ol>
+ *
+ * <p>Clients of release 0.9.0 never confirm. Nobody waits for them in vain, because they open the barrier themselves
+ * after step 1.
  *
  * <p>To withdraw, a party first revokes its lease, which deletes its key, and then reads {@code open}. It therefore
  * never reports a failure if the barrier opened while its key existed.
@@ -49,7 +63,10 @@ public final class BarrierParty {
     private final Waiter waiter;
     private final String prefix;
     private final Participants parties;
+    private final Participants confirmations;
     private final Key open;
+    /** Whether the last listing had the keys of enough parties. */
+    private boolean haveAllArrived;
     /**
      * The lease created for the key {@link #open}. It is set only while the outcome of the transaction that writes this
      * key is unknown, and is null otherwise.
@@ -62,6 +79,7 @@ public final class BarrierParty {
         this.waiter = waiter;
         this.prefix = prefix;
         this.parties = parties;
+        this.confirmations = new Participants(parties.recipe(), prefix + "seen/", parties.count(), parties.unit());
         this.open = Key.of(prefix + "open");
     }
 
@@ -89,16 +107,14 @@ public final class BarrierParty {
     private boolean joinAndWait(Lease lease) {
         try {
             Key own = parties.add(waiter, calls.defaults().withLease(lease));
-            while (lease.isAlive()) {
-                if (isOpen(waiter::call) || tryOpen(own)) {
-                    return true;
-                }
-                if (!waiter.awaitChange(prefix, lease)) {
-                    throw new NotAppliedException(
-                            "barrier_closed",
-                            parties.recipe() + ": not all " + parties.count() + " parties arrived within "
-                                    + waiter.limit());
-                }
+            if (awaitOpen(own, lease, waiter) || (haveAllArrived && awaitConfirmations(own, lease))) {
+                return true;
+            }
+            if (lease.isAlive()) {
+                throw new NotAppliedException(
+                        "barrier_closed",
+                        parties.recipe() + ": not all " + parties.count() + " parties arrived within " + waiter.limit()
+                                + (haveAllArrived ? "; one that arrived is unresponsive" : ""));
             }
         } catch (BalsaException failure) {
             if (!FailureCodes.isEntryLost(failure)) {
@@ -108,20 +124,63 @@ public final class BarrierParty {
         return false;
     }
 
+    /** Returns true once the barrier is open, or false if the lease is lost or {@code changes} has timed out. */
+    private boolean awaitOpen(Key own, Lease lease, Waiter changes) {
+        while (lease.isAlive()) {
+            if (isOpen(waiter::call) || confirmOrOpen(own, lease)) {
+                return true;
+            }
+            if (!changes.awaitChange(prefix, lease)) {
+                break;
+            }
+        }
+        return false;
+    }
+
+    /** Waits briefly beyond the time limit, so that the last party passes even if it allows no time to wait. */
+    private boolean awaitConfirmations(Key own, Lease lease) {
+        try (Waiter extension =
+                new Waiter(parts, parties.recipe(), calls.lifecycle().cleanupTime())) {
+            return awaitOpen(own, lease, extension);
+        }
+    }
+
     private boolean isOpen(Requests requests) {
         Optional<KeyValue> found = requests.call(KeyCalls.get(open, waiter.linearizable()));
         parties.checkCount(found.stream().toList());
         return found.isPresent();
     }
 
-    private boolean tryOpen(Key own) {
-        List<KeyValue> arrived = parties.list(waiter);
-        parties.checkCount(arrived);
-        List<KeyValue> present =
-                arrived.stream().filter(parties::agrees).limit(parties.count()).toList();
-        if (present.size() < parties.count()) {
+    /** Takes the next step that the other parties' keys allow, and returns whether it has opened the barrier. */
+    private boolean confirmOrOpen(Key own, Lease lease) {
+        List<KeyValue> listed = parties.list(waiter);
+        parties.checkCount(listed);
+        List<KeyValue> arrived = listed.stream().filter(parties::agrees).toList();
+        haveAllArrived = arrived.size() >= parties.count();
+        if (!haveAllArrived) {
             return false;
         }
+        String newest = parties.id(arrived.get(arrived.size() - 1).key());
+        Set<String> confirmed = confirmations.list(waiter).stream()
+                .filter(seen -> seen.valueText().equals(newest))
+                .map(seen -> confirmations.id(seen.key()))
+                .collect(Collectors.toSet());
+        List<KeyValue> alive = arrived.stream()
+                .filter(party -> party.key().equals(own) || confirmed.contains(parties.id(party.key())))
+                .limit(parties.count())
+                .toList();
+        if (alive.size() == parties.count()) {
+            return tryOpen(own, alive);
+        }
+        if (!confirmed.contains(parties.id(own))) {
+            Key seen = Key.of(confirmations.prefix() + parties.id(own));
+            CallOptions options = calls.defaults().withLease(lease).withIdempotencyKey();
+            waiter.call(KeyCalls.put("put", seen, Utf8.encode(newest, "ID"), Precondition.NONE, options));
+        }
+        return false;
+    }
+
+    private boolean tryOpen(Key own, List<KeyValue> present) {
         // Require this party's own key too, so that a delayed transaction cannot open the barrier after this party has
         // left it.
         List<TxnComparison> all =

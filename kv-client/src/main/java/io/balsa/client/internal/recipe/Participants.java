@@ -66,6 +66,12 @@ public record Participants(String recipe, String prefix, int count, String unit)
         return item.key().toString().chars().skip(prefix.length()).allMatch(c -> c >= '0' && c <= '9');
     }
 
+    /** Returns the zero-padded revision in a participant's key. */
+    String id(Key key) {
+        String text = key.toString();
+        return text.substring(text.lastIndexOf('/') + 1);
+    }
+
     Key add(Waiter waiter, CallOptions options) {
         return waiter.call(TxnCalls.append(Key.of(prefix), value(), options)).key();
     }
