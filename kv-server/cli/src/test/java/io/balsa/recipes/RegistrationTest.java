@@ -11,7 +11,9 @@ import io.balsa.client.Lease;
 import io.balsa.client.PreconditionFailedException;
 import io.balsa.client.Registration;
 import io.balsa.client.Watched;
+import io.balsa.process.Ports;
 import io.balsa.testkit.LocalNode;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,17 +121,61 @@ final class RegistrationTest {
         eventually(() -> client.get("taken").map(KeyValue::valueText).orElse("").equals("mine"));
     }
 
+    private static Process startScript(String key, String endpoints, Path log) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("../deploy/examples/registration/register", key, "@a b")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().put("BALSA_ENDPOINTS", endpoints);
+        builder.environment().put("BALSA_TTL", "6");
+        builder.environment().put("no_proxy", "127.0.0.1");
+        return builder.start();
+    }
+
+    @Test
+    @Tag("slow")
+    void scriptAcceptsBlanksAndAFinalSlashButReportsAWrongPath() throws Exception {
+        Path log = directory.resolve("wrong");
+        String down = "http://127.0.0.1:" + Ports.free();
+        Process untidy = startScript("script/untidy", down + ", " + node.url + "/", directory.resolve("untidy"));
+        Process wrong = startScript("script/wrong", node.url + "/wrong", log);
+        try {
+            assertThat(awaitKey("script/untidy").valueText()).isEqualTo("@a b");
+            eventually(() -> Files.readString(log).contains("unexpected response from " + node.url + "/wrong: 404"));
+        } finally {
+            untidy.destroyForcibly();
+            wrong.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void scriptLeavesItsLeaseIdAloneInARebuiltCluster(@TempDir Path parent) throws Exception {
+        try (LocalNode old = new LocalNode(parent, "n1");
+                LocalNode rebuilt = new LocalNode(parent, "n2")) {
+            old.start(LocalNode.peers(old));
+            rebuilt.start(LocalNode.peers(rebuilt));
+            Process script = startScript("a", old.url + "," + rebuilt.url, parent.resolve("log"));
+            try (BalsaClient before = old.client().build();
+                    BalsaClient after = rebuilt.client().build();
+                    Lease foreign = after.lease(HOUR)) {
+                eventually(() -> before.get("a").isPresent());
+                assertThat(before.get("a").orElseThrow().lease()).isEqualTo(foreign.id());
+
+                old.stop();
+
+                eventually(() -> after.get("a").isPresent());
+                assertThat(after.get("a").orElseThrow().lease()).isNotEqualTo(foreign.id());
+            } finally {
+                script.destroyForcibly();
+            }
+        }
+    }
+
     @Test
     @Tag("slow")
     void scriptKeepsItsKeyThroughAnOutageADeleteAndARevocation() throws Exception {
         Path log = directory.resolve("script");
-        ProcessBuilder builder = new ProcessBuilder("../deploy/examples/registration/register", "script/a", "@a b")
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().put("BALSA_ENDPOINTS", node.url);
-        builder.environment().put("BALSA_TTL", "6");
-        builder.environment().put("no_proxy", "127.0.0.1");
-        Process script = builder.start();
+        Process script = startScript("script/a", node.url, log);
         try (Registration java = client.register("script/b", "b", Duration.ofSeconds(12))) {
             KeyValue first = awaitKey("script/a");
             assertThat(first.valueText()).isEqualTo("@a b");
