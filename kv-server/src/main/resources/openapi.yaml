@@ -110,6 +110,7 @@ paths:
         - $ref: '#/components/parameters/prev'
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/lease'
+        - $ref: '#/components/parameters/keepLease'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/ifNoneMatchWrite'
@@ -320,6 +321,7 @@ paths:
         - $ref: '#/components/parameters/prev'
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/lease'
+        - $ref: '#/components/parameters/keepLease'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/ifNoneMatchWrite'
@@ -509,6 +511,8 @@ paths:
         '404':
           $ref: '#/components/responses/Problem'
         '409':
+          $ref: '#/components/responses/Problem'
+        '412':
           $ref: '#/components/responses/Problem'
         '413':
           $ref: '#/components/responses/Problem'
@@ -2334,7 +2338,7 @@ components:
       in: query
       description: |
         The key's time to live, such as `30s`, `15m` or `24h`. The key is attached to a new lease, which you can renew with the
-        ID in the response. A later write without `ttl` or `lease` makes the key permanent.
+        ID in the response. A later write without `ttl`, `lease` or `keepLease` makes the key permanent.
       schema: {$ref: '#/components/schemas/Ttl'}
     lease:
       name: lease
@@ -2343,6 +2347,13 @@ components:
         Attaches the key to this lease, so that the key is deleted when the lease expires or is revoked. Fails with 404
         `lease_not_found` if the lease does not exist.
       schema: {type: integer, format: int64, minimum: 1}
+    keepLease:
+      name: keepLease
+      in: query
+      description: |
+        Keeps the key's lease or TTL, without renewing it. Fails with 412 `precondition_failed` if the key does not exist.
+        Requires the `read` permission too, and cannot be combined with `ttl`, `lease` or `If-None-Match`.
+      schema: {type: string, enum: ['', 'true', 'false']}
     timeout:
       name: timeout
       in: query
@@ -3896,6 +3907,11 @@ components:
             value: {type: string}
             encoding: {description: The encoding of `value`. The default is `utf8`., type: string, enum: [utf8, base64]}
             lease: {description: The ID of the lease that the key is attached to., type: integer, format: int64, minimum: 1}
+            keepLease:
+              description: |
+                Keeps the key's lease or TTL, and counts as a read of the old value. If the key does not exist, the transaction
+                fails with 412 `precondition_failed`. Cannot be combined with `lease`.
+              type: boolean
         delete:
           description: Deletes a key, or all keys with a prefix.
           type: object

@@ -21,10 +21,12 @@ public final class CallOption {
         EXACTLY_ONCE,
         TTL,
         LEASE,
+        KEEP_LEASE,
         FENCE
     }
 
     private static final CallOption EXACTLY_ONCE = new CallOption(Kind.EXACTLY_ONCE, "");
+    private static final CallOption KEEP_LEASE = new CallOption(Kind.KEEP_LEASE, Lifetime.KEPT);
 
     private final Kind kind;
     private final Object value;
@@ -97,7 +99,7 @@ public final class CallOption {
 
     /**
      * Attaches the written key to a lease, so that the key is deleted when the lease expires or is revoked. A later
-     * write without the lease detaches the key. This option applies to the same calls as {@link #ttl}.
+     * write without the lease or {@link #keepLease} detaches the key. This option applies to the same calls as {@link #ttl}.
      *
      * <p>If the lease is lost or closed, the write fails with a {@link NotAppliedException}. The code is
      * {@code lease_lost} if the client detects this, and {@code lease_not_found} if the server does.
@@ -118,6 +120,21 @@ public final class CallOption {
      */
     public static CallOption lease(long lease) {
         return new CallOption(Kind.LEASE, Lifetime.of(lease));
+    }
+
+    /**
+     * Changes the value of an existing key and keeps its lease or TTL, without renewing it. A key without either stays
+     * permanent. If the key does not exist, the write fails with a {@link PreconditionFailedException}.
+     *
+     * <p>This option applies to {@code put}, {@code update} and {@code compareAndSet}, and needs the permissions to read
+     * and write the key. Reads and deletes ignore it. Other writes to keys reject it, as does a call with {@link #ttl}
+     * or {@link #lease(Lease) lease}. Servers of release 0.9.0 and earlier reject it with the code {@code bad_request}.
+     *
+     * @return the option
+     * @see Txn#putKeepingLease(String, String)
+     */
+    public static CallOption keepLease() {
+        return KEEP_LEASE;
     }
 
     /**
@@ -168,7 +185,7 @@ public final class CallOption {
                 case CONSISTENCY -> consistency = (Consistency) option.value;
                 case IDEMPOTENCY_KEY -> ownKey = only("idempotency key", ownKey, (String) option.value);
                 case EXACTLY_ONCE -> key = defaults.newRandomKey();
-                case TTL, LEASE -> lifetime = only("TTL or lease", lifetime, (Lifetime) option.value);
+                case TTL, LEASE, KEEP_LEASE -> lifetime = only("TTL or lease", lifetime, (Lifetime) option.value);
                 case FENCE -> fence = only("fencing token", fence, (Fence) option.value);
             }
         }

@@ -336,6 +336,31 @@ public final class Txn {
     }
 
     /**
+     * Changes the value of an existing key and keeps its lease or TTL. If the key does not exist, the whole transaction
+     * is rejected with a {@link PreconditionFailedException}. The operation also counts as a read of the old value.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the operation, whose result is available from {@link TxnResult#put}
+     * @see CallOption#keepLease
+     */
+    public static TxnOperation putKeepingLease(String key, String value) {
+        return new TxnOperation(TxnStep.put(Key.of(key), text(value), Lifetime.KEPT));
+    }
+
+    /**
+     * Changes the value of an existing key and keeps its lease or TTL.
+     *
+     * @param key the key
+     * @param value the value
+     * @return the operation
+     * @see #putKeepingLease(String, String)
+     */
+    public static TxnOperation putKeepingLease(Key key, byte[] value) {
+        return new TxnOperation(TxnStep.put(key, copy(value), Lifetime.KEPT));
+    }
+
+    /**
      * Deletes a key.
      *
      * @param key the key

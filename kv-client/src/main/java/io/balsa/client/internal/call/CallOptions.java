@@ -52,6 +52,13 @@ public record CallOptions(
         }
     }
 
+    /** Throws IllegalArgumentException if the options need an existing key, for a write that creates one. */
+    public void checkMayCreate(String verb) {
+        if (Lifetime.KEPT.equals(lifetime)) {
+            throw new IllegalArgumentException(verb + " does not accept keepLease, which requires an existing key");
+        }
+    }
+
     public CallOptions withDeadline(Duration time) {
         return new CallOptions(
                 checked("deadline", time), consistency, idempotencyKey, lifetime, fence, newestRevision, allowsSession);

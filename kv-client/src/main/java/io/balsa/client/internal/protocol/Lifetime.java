@@ -9,11 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The TTL or lease of a written key.
  *
- * @param parameter the name of the query parameter: {@code ttl} or {@code lease}
+ * @param parameter the name of the query parameter: {@code ttl}, {@code lease} or {@code keepLease}
  * @param lease the lease if this client renews it, otherwise null
  */
 public record Lifetime(
         String parameter, String value, @Nullable Lease lease) {
+    /** Keeps the lease that the key has. */
+    public static final Lifetime KEPT = new Lifetime("keepLease", "true", null);
+
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
     private static final Duration TTL_MAX = Duration.ofDays(365);
     /** The largest numeric part that the servers accept in a duration such as {@code 1500ms}. */

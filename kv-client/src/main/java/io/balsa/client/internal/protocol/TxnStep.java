@@ -79,7 +79,7 @@ public final class TxnStep {
             out.value(value);
         }
         if (lifetime != null) {
-            out.raw(",\"lease\":").raw(lifetime.value());
+            out.raw(",\"").raw(lifetime.parameter()).raw("\":").raw(lifetime.value());
         }
         if (kind == Kind.INCREMENT) {
             out.raw(",\"by\":").raw(String.valueOf(by));

@@ -75,6 +75,9 @@ public final class KeyCalls {
 
     public static Call<PutResult> put(String verb, Key key, byte[] body, Precondition condition, CallOptions options) {
         Objects.requireNonNull(key, "key is null");
+        if (condition.equals(Precondition.ABSENT)) {
+            options.checkMayCreate(verb);
+        }
         Lifetime lifetime = options.lifetime();
         return write(
                 verb,

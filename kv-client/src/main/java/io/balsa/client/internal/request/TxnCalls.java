@@ -31,7 +31,7 @@ public final class TxnCalls {
     public static <T> Call<T> commit(TxnRequest txn, TxnResponse.Factory<T> results, CallOptions given) {
         if (given.lifetime() != null) {
             throw new IllegalArgumentException(
-                    "the ttl and lease options do not apply to transactions; use Txn.put(key, value, lease)");
+                    "the ttl and lease options do not apply to transactions; use Txn.put(key, value, lease) or Txn.putKeepingLease");
         }
         Operation.Decoder<T> decoder = reply -> TxnResponse.read(reply, txn, results);
         return idempotent(
@@ -53,6 +53,7 @@ public final class TxnCalls {
 
     public static Call<AppendResult> append(Key prefix, byte[] value, CallOptions given) {
         Objects.requireNonNull(prefix, "prefix is null");
+        given.checkMayCreate("append");
         RequestTarget target = RequestTarget.key(prefix).with(given.lifetime());
         return idempotent("append", prefix, target, Map.of(), value, Responses::appended, given)
                 .requiring(given.requiredLeases());

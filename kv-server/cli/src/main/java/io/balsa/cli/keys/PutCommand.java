@@ -102,7 +102,12 @@ public final class PutCommand extends ClusterCommand {
                         + " with 1 if the lease has expired or does not exist.")
         private @Nullable Long lease;
 
-        /** Returns the id of the key's lease, or 0 if it has none. */
+        @Option(
+                names = "--keep-lease",
+                description = "Keep the key's lease or TTL, without renewing it. Fails if the key does not exist.")
+        private boolean keepLease;
+
+        /** Returns the ID of the lease that the options attach the key to, or 0 if there is none. */
         private long lease(PutResult written) {
             return lease != null ? lease : ttl != null ? written.modRevision() : 0;
         }
@@ -138,6 +143,9 @@ public final class PutCommand extends ClusterCommand {
             return client.compareAndSet(to, value, condition.revision, call);
         }
         if (condition.createOnly) {
+            if (expiry.keepLease) {
+                throw new IllegalArgumentException("--keep-lease requires an existing key; remove --create-only");
+            }
             return client.create(to, value, call);
         }
         return condition.updateOnly ? client.update(to, value, call) : client.put(to, value, call);
@@ -153,6 +161,9 @@ public final class PutCommand extends ClusterCommand {
         }
         if (expiry.lease != null) {
             call.add(CallOption.lease(expiry.lease));
+        }
+        if (expiry.keepLease) {
+            call.add(CallOption.keepLease());
         }
         return call.toArray(CallOption[]::new);
     }

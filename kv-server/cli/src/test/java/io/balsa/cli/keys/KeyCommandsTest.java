@@ -126,6 +126,16 @@ final class KeyCommandsTest {
     }
 
     @Test
+    void keepLeaseIsSentUnlessAnotherOptionContradictsIt() {
+        terminal.respond(200, "{" + GREETING + "}");
+        assertThat(terminal.run("put", "k", "v", "--keep-lease", "--ttl", "1m")).isEqualTo(2);
+        assertThat(terminal.run("put", "k", "v", "--keep-lease", "--create-only"))
+                .isEqualTo(2);
+        assertThat(terminal.run("put", "k", "v", "--keep-lease")).isZero();
+        assertThat(terminal.requests()).containsExactly("PUT /v1/kv/k?keepLease=true v");
+    }
+
+    @Test
     void putAsJsonIncludesVersionAndRevisions() {
         terminal.respond(201, "{" + GREETING + "}");
         assertThat(terminal.run("put", "greeting", "v", "-o", "json")).isZero();

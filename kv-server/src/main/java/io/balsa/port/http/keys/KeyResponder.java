@@ -21,10 +21,21 @@ class KeyResponder extends WriteResponder {
     static final Parameter PREV = new Parameter("prev");
 
     private final Key key;
+    private long keptLease;
 
     KeyResponder(Responses responses, Exchange exchange, Key key, boolean idempotent) {
         super(responses, exchange, idempotent);
         this.key = key;
+    }
+
+    @Override
+    public void accept(WriteResult reply) {
+        if (reply instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.Transacted done) {
+            keptLease = LeaseKeepingPut.lease(done);
+            super.accept(new WriteResult.Applied(LeaseKeepingPut.outcome(done), applied.index(), applied.term()));
+        } else {
+            super.accept(reply);
+        }
     }
 
     @Override
@@ -36,6 +47,9 @@ class KeyResponder extends WriteResponder {
             exchange.response().header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
             KeyJson.fields(json, key, written);
             LeaseParameters.field(json, exchange.parameters(), written);
+            if (keptLease != 0) {
+                json.field("lease", keptLease);
+            }
             previous(json, written.previous());
             status = written.created() ? 201 : 200;
         } else if (applied.outcome() instanceof Outcome.Deleted deleted) {

@@ -1,6 +1,7 @@
 package io.balsa.port.http.keys;
 
 import static io.balsa.port.http.keys.KeyResponder.PREV;
+import static io.balsa.port.http.keys.LeaseKeepingPut.KEEP_LEASE;
 import static io.balsa.port.http.support.CommonParameters.CONSISTENCY;
 import static io.balsa.port.http.support.CommonParameters.TIMEOUT;
 import static io.balsa.port.http.support.RevisionParameter.REVISION;
@@ -57,7 +58,7 @@ public final class KeyService implements Service {
         routes.get(KEY, this::get).requires(RoutePermission.READ).parameters(RAW, REVISION, CONSISTENCY, TIMEOUT);
         routes.put(KEY, this::put)
                 .requires(RoutePermission.WRITE)
-                .parameters(PREV, TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, WRITE_ID)
+                .parameters(PREV, TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, KEEP_LEASE, WRITE_ID)
                 .takesBody()
                 .takesFence()
                 .takesConditions()
@@ -97,12 +98,18 @@ public final class KeyService implements Service {
             writeIfAnyMatches(
                     exchange,
                     key,
-                    other -> LeaseParameters.of(exchange, new Command.Put(key, value, other, previous)),
+                    other -> withLease(exchange, new Command.Put(key, value, other, previous)),
                     condition);
         } else {
-            Command put = LeaseParameters.of(exchange, new Command.Put(key, value, condition, previous));
+            Command put = withLease(exchange, new Command.Put(key, value, condition, previous));
             gateway.write(put, new KeyResponder(gateway.responses, exchange, key, Conditions.isIdempotent(condition)));
         }
+    }
+
+    private static Command withLease(Exchange exchange, Command.Put put) {
+        return exchange.parameters().flag(KEEP_LEASE)
+                ? LeaseKeepingPut.command(put, exchange.parameters())
+                : LeaseParameters.of(exchange, put);
     }
 
     private void delete(Exchange exchange) {

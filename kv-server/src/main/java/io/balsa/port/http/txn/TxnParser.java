@@ -206,7 +206,7 @@ public final class TxnParser {
         }
         String name = json.currentName();
         List<String> allowed = switch (name) {
-            case "put" -> List.of("key", "value", "encoding", "lease", "keyEncoding");
+            case "put" -> List.of("key", "value", "encoding", "lease", "keepLease", "keyEncoding");
             case "delete" -> List.of("key", "prefix", "keyEncoding");
             case "get" -> List.of("key", "keyEncoding");
             case "list" -> List.of("prefix", "limit");
@@ -240,11 +240,22 @@ public final class TxnParser {
             throw fields.invalid("the key '" + key + "' is written twice; a branch can write each key only once");
         }
         return switch (name) {
-            case "put" -> new TxnOperation.Put(key, value(fields), lease(fields));
+            case "put" -> put(key, fields);
             case "delete" -> new TxnOperation.Delete(key);
             case "get" -> new TxnOperation.Get(key);
             default -> new TxnOperation.Increment(key, fields.has("by") ? fields.number("by") : 1);
         };
+    }
+
+    private TxnOperation put(Key key, JsonFields fields) throws InvalidJsonException {
+        if (!fields.has("keepLease") || !fields.flag("keepLease")) {
+            return new TxnOperation.Put(key, value(fields), lease(fields));
+        }
+        if (fields.has("lease")) {
+            throw fields.invalid("'keepLease' and 'lease' cannot be combined");
+        }
+        // The response takes the key's version from its previous state.
+        return new TxnOperation.Update(key, value(fields), null, /* returnPrevious= */ true);
     }
 
     private static KeyRange prefix(JsonFields fields) throws InvalidJsonException {

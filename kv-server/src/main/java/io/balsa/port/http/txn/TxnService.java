@@ -21,6 +21,7 @@ import io.balsa.port.http.support.RoutePermission;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /** {@code /v1/txn}: reads and changes several keys atomically. */
@@ -89,6 +90,9 @@ public final class TxnService implements Service {
             KeyJson.fields(json, found.keyValue(), true);
         } else if (result instanceof TxnResult.Written written) {
             written(json, key, revision, written.version(), written.createRevision());
+        } else if (result instanceof TxnResult.Updated updated) {
+            KeyValue previous = Objects.requireNonNull(updated.previous());
+            written(json, key, revision, previous.version() + 1, previous.createRevision());
         } else if (result instanceof TxnResult.Deleted deleted) {
             KeyJson.fields(json, new Outcome.Deleted(revision, deleted.deleted(), null));
         } else if (result instanceof TxnResult.Incremented incremented) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,6 +50,79 @@ class LeaseContractTest {
         assertThat(server.get("/v1/kv/l/a").status()).isEqualTo(404);
         assertThat(server.send("POST", uri + "/keepalive", null).code()).isEqualTo("lease_not_found");
         assertThat(server.put("/v1/kv/l/a?lease=" + lease, "x").code()).isEqualTo("lease_not_found");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepLeaseChangesOnlyTheValue(boolean hasOwnTtl) {
+        String key = "/v1/kv/keep/" + hasOwnTtl;
+        String expiry = hasOwnTtl ? "?ttl=1h" : "?lease=" + grant("1h").json().path("lease");
+        JsonNode first = server.put(key + expiry, "a").json();
+
+        Response kept = server.put(key + "?keepLease&prev", "b");
+
+        assertThat(kept.status()).isEqualTo(200);
+        assertThat(kept.json().at("/prev/value").asText()).isEqualTo("a");
+        JsonNode stored = server.get(key).json();
+        assertThat(stored.path("value").asText()).isEqualTo("b");
+        assertThat(stored.path("lease")).isEqualTo(first.path("lease"));
+        for (String field : List.of("version", "createRevision", "modRevision", "lease")) {
+            assertThat(kept.json().path(field)).as(field).isEqualTo(stored.path(field));
+        }
+        server.delete("/v1/leases/" + first.path("lease"));
+        assertThat(server.put(key + "?keepLease", "c").code()).isEqualTo("precondition_failed");
+        assertThat(server.get(key).status()).isEqualTo(404);
+    }
+
+    private static Response keepLease(String key, String header, String value) {
+        return server.send("PUT", "/v1/kv/" + key + "?keepLease", utf8("new"), header, value);
+    }
+
+    @Test
+    void keepLeaseObeysConditionsAndIdempotencyKeys() {
+        assertThat(keepLease("keep/if", "If-Match", "\"1\"")
+                        .json()
+                        .path("modRevision")
+                        .asLong(-1))
+                .isZero();
+        JsonNode revision = server.put("/v1/kv/keep/if?ttl=1h", "old").json().path("modRevision");
+
+        Response stale = keepLease("keep/if", "If-Match", "\"999999\"");
+        assertThat(stale.status()).isEqualTo(412);
+        assertThat(stale.json().path("modRevision")).isEqualTo(revision);
+        assertThat(keepLease("keep/if", "If-Fence", "free=1").code()).isEqualTo("fence_lost");
+        assertThat(keepLease("keep/if", "If-Match", "\"999999\", \"" + revision + "\"")
+                        .status())
+                .isEqualTo(200);
+        String once = keepLease("keep/if", "Idempotency-Key", "keep").text();
+        assertThat(keepLease("keep/if", "Idempotency-Key", "keep").text()).isEqualTo(once);
+
+        JsonNode stored = server.get("/v1/kv/keep/if").json();
+        assertThat(stored.path("version").asInt()).isEqualTo(3);
+        assertThat(stored.path("lease")).isEqualTo(revision);
+    }
+
+    @Test
+    void keepLeaseIsRejectedWithAnotherLeaseOrForANewKey() {
+        String txn = "{\"then\":[{\"put\":{\"key\":\"k\",\"value\":\"\",\"keepLease\":true,\"lease\":1}}]}";
+        assertThat(List.of(
+                        server.put("/v1/kv/k?keepLease&ttl=1h", ""),
+                        server.put("/v1/kv/k?keepLease&lease=1", ""),
+                        keepLease("k", "If-None-Match", "*"),
+                        server.send("POST", "/v1/txn", utf8(txn))))
+                .allSatisfy(response -> {
+                    assertThat(response.status()).isEqualTo(400);
+                    assertThat(response.text()).contains("'keepLease'", "cannot be combined");
+                });
+    }
+
+    @Test
+    void transactionThatKeepsTheLeaseOfAMissingKeyChangesNothing() {
+        byte[] txn = utf8("{\"then\":[{\"incr\":{\"key\":\"keep/count\"}},"
+                + "{\"put\":{\"key\":\"keep/missing\",\"value\":\"\",\"keepLease\":true}}]}");
+
+        assertThat(server.send("POST", "/v1/txn", txn).status()).isEqualTo(412);
+        assertThat(server.get("/v1/kv/keep/count").status()).isEqualTo(404);
     }
 
     private static Response delayed(Supplier<Response> request) {
