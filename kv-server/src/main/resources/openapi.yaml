@@ -1011,6 +1011,12 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - name: Kv-Combine-Renewals
+          in: header
+          description: |
+            With `true`, a batch of only `keepalive` operations may raise the cluster's command version to 11, after which no
+            server can return to release 0.9.0. From then on, all concurrent renewals of one token share a log entry.
+          schema: {type: string, enum: ['true', 'false']}
       requestBody:
         description: The batch, at most 1.5 MiB. It is read as JSON unless the content type is `application/vnd.balsa.batch`.
         required: true
@@ -1689,17 +1695,21 @@ paths:
         - name: prefix
           in: query
           description: |
-            A key prefix to watch. A request may have up to 16 `prefix`, `key` and `lock` parameters in total. If it has none,
-            all keys are watched.
-          schema: {type: array, items: {type: string}, maxItems: 16}
+            A key prefix to watch. A request may have up to 64 `prefix`, `key`, `lock` and `lockPrefix` parameters in total. If
+            it has none, all keys are watched.
+          schema: {type: array, items: {type: string}, maxItems: 64}
         - name: key
           in: query
           description: A key to watch. This parameter may be repeated.
-          schema: {type: array, items: {type: string, minLength: 1}, maxItems: 16}
+          schema: {type: array, items: {type: string, minLength: 1}, maxItems: 64}
         - name: lock
           in: query
-          description: A lock to watch. This parameter may be repeated.
-          schema: {type: array, items: {type: string, minLength: 1}, maxItems: 16}
+          description: A lock to watch. This parameter may be repeated. It requires the permission `watch` or `lock`.
+          schema: {type: array, items: {type: string, minLength: 1}, maxItems: 64}
+        - name: lockPrefix
+          in: query
+          description: Watches all locks whose names have this prefix, which may be empty. It may be repeated, like `lock`.
+          schema: {type: array, items: {type: string}, maxItems: 64}
         - name: from
           in: query
           description: The revision to start from, inclusive. By default, only new changes are delivered.
@@ -1707,8 +1717,8 @@ paths:
         - name: initial
           in: query
           description: |
-            Sends the existing keys first, as `put` events with `"more":true`. A `progress` event marks the end of this initial
-            state. A key that changes in the meantime may be sent more than once, and its last event has the current value. If a
+            Sends the existing keys first, as `put` events with `"more":true`, and the current holders as `lock` events. A
+            `progress` event marks the end of this initial state. A key that changes in the meantime may be sent more than once, and its last event has the current value. If a
             start revision is also given, the watch resumes from that revision and sends the existing keys only if changes were
             missed.
           schema: {type: string, enum: ['', 'true', 'false']}
