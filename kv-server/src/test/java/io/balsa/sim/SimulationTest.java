@@ -45,6 +45,7 @@ class SimulationTest {
                         "read overtaken by a write",
                         "lost log repaired",
                         "renewal completed early",
+                        "lease renewed with others",
                         "commit notice",
                         "turn during a flush",
                         "flush awaited",

@@ -39,10 +39,7 @@ final class ClientBugs {
                                 "leadership is released while its task still runs",
                                 "61",
                                 "client.LeaderElectionTest.closingAnElectionHandsOverLeadershipAfterTheLeaderTaskEnds")
-                        .by(
-                                "client/internal/recipe/Campaign.java",
-                                "term.interrupt();",
-                                """
+                        .by("client/internal/recipe/Campaign.java", "term.interrupt();", """
                                     held.lease().interruptOnLoss(null);
                                     held.close();
                                     var options = new io.balsa.client.internal.call.CallOptions(

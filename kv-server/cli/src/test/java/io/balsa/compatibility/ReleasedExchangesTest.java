@@ -24,6 +24,8 @@ final class ReleasedExchangesTest {
     private static final Pattern CONNECTIONS_RAISED =
             Pattern.compile("GET /v1/limits: \\$\\.connections was \\d+ and is (1[2-9]\\d{3}|20000)");
 
+    private static final String SELECTORS_RAISED = "GET /v1/limits: $.watchSelectors was 16 and is 64";
+
     /** A new cluster's first leader now raises the command version, which changes the membership revision. */
     private static final Pattern VERSION_RAISED = Pattern.compile(
             "GET /v1/(status|cluster\\S*): (\\S+\\.(commandVersion|membershipRevision)|the header ETag) was .*");
@@ -54,7 +56,10 @@ final class ReleasedExchangesTest {
         } finally {
             server.terminate();
         }
-        missing.removeIf(CONNECTIONS_RAISED.asMatchPredicate().or(VERSION_RAISED.asMatchPredicate()));
+        missing.removeIf(CONNECTIONS_RAISED
+                .asMatchPredicate()
+                .or(VERSION_RAISED.asMatchPredicate())
+                .or(SELECTORS_RAISED::equals));
         assertThat(missing).isEmpty();
     }
 

@@ -439,8 +439,12 @@ final class RecipeContractTest {
     }
 
     private static void awaitWaiting(List<Caller> all) {
+        long registrations = all.stream()
+                .filter(caller -> caller.recipe == Recipe.REGISTRATION)
+                .count();
+        long sharing = Math.max(0, registrations - 1);
         long expected =
-                all.stream().filter(caller -> caller.recipe != Recipe.LEASE).count();
+                all.stream().filter(caller -> caller.recipe != Recipe.LEASE).count() - sharing;
         RecipeServer.eventually(() -> all.stream().allMatch(Caller::isWaiting) && server.waiters() == expected);
     }
 

@@ -111,6 +111,10 @@ class DocumentedResponsesTest {
         server.send("POST", "/v1/txn", incr, "Idempotency-Key", "txn");
         server.send("POST", "/v1/txn", utf8("{\"then\":[]}"), "Idempotency-Key", "txn");
         server.send("POST", "/v1/txn", null);
+        server.send(
+                "POST",
+                "/v1/txn",
+                utf8("{\"then\":[{\"put\":{\"key\":\"every-absent\",\"value\":\"\",\"keepLease\":true}}]}"));
         server.send("POST", "/v1/txn", new byte[2 << 20]);
         server.put("/v1/kv/every-number", "one");
         server.send("POST", "/v1/txn", incr);

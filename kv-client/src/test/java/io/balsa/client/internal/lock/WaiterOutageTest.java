@@ -231,7 +231,7 @@ final class WaiterOutageTest {
     @Test
     @Tag("extended")
     void waitsOfOneClientAllResumeSoonAfterAFailover() {
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 4; i++) { // Further waits would share a watch.
             var unused = lock().acquireAsync(FOREVER);
         }
         client.rest().forEach(request -> request.respond(granted(202, "lease")));
@@ -242,7 +242,7 @@ final class WaiterOutageTest {
 
         assertThat(sent)
                 .filteredOn(request -> request.target.contains("wait=20000ms"))
-                .hasSize(20);
+                .hasSize(4);
     }
 
     /** A repeated grant would return the first lease, which the client would then trust for too long. */
