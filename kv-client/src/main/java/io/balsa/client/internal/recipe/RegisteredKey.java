@@ -245,7 +245,9 @@ public final class RegisteredKey {
 
     private @Nullable Duration write(RenewingLease own, ByteBuffer wanted, State before, Precondition condition) {
         CallOptions options = calls.defaults().withLease(own).withIdempotencyKey();
-        Call<PutResult> call = KeyCalls.put("register", key, wanted.array(), condition, options);
+        byte[] bytes = new byte[wanted.remaining()];
+        wanted.get(0, bytes);
+        Call<PutResult> call = KeyCalls.put("register", key, bytes, condition, options);
         Write next = new Write(call.usingSession(false).onlyIn(own.grantor()), wanted, before);
         write = next;
         return send(own, next);
