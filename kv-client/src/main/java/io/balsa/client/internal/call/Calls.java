@@ -58,6 +58,7 @@ public final class Calls {
     private final Callbacks callbacks;
     private final CallSlots slots;
     private final Set<Invocation<?>> inFlight = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger longPolls = new AtomicInteger();
     private final AtomicInteger lockWaits = new AtomicInteger();
     private final RetryPacer pacer;
     private final Invocation.Shared shared;
@@ -218,7 +219,17 @@ public final class Calls {
 
     /** Returns the number of long polls in flight. */
     public int longPolls() {
-        return lockWaits.get();
+        return longPolls.get();
+    }
+
+    /** Notes that the client waits for a lock until this future completes. */
+    public void countLockWait(CompletableFuture<?> wait) {
+        count(lockWaits, wait);
+    }
+
+    private static void count(AtomicInteger open, CompletableFuture<?> future) {
+        open.incrementAndGet();
+        var unused = future.whenComplete((result, failure) -> open.decrementAndGet());
     }
 
     /**
@@ -239,8 +250,7 @@ public final class Calls {
                 clock);
         ObservedCall observed = observers.callStarted(call.operation(), true);
         CompletableFuture<T> poll = begin(invocation(call, endpoints, own, observed), observed, null);
-        lockWaits.incrementAndGet();
-        var unused = poll.whenComplete((result, failure) -> lockWaits.decrementAndGet());
+        count(longPolls, poll);
         return poll;
     }
 

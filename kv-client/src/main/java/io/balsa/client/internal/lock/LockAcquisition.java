@@ -314,6 +314,7 @@ public final class LockAcquisition {
 
     private <T> void follow(RenewingLease entry, CompletableFuture<T> next, Duration timeMax, Runnable ended) {
         poll = next;
+        calls.countLockWait(next);
         if (isFinished() || entry.hasEnded()) {
             next.cancel(false);
         }

@@ -108,7 +108,7 @@ public final class MemberDiscovery {
 
     /** Queries the servers in turn until one knows a leader, and thus has a recent member list. */
     private void queryNext(Set<Endpoint> tried) {
-        Endpoint server = next(tried);
+        Endpoint server = endpoints.choose(true, tried);
         if (server == null || !endpoints.all().contains(server)) {
             refreshing.set(false);
             return;
@@ -130,25 +130,6 @@ public final class MemberDiscovery {
             }
             refreshing.set(false);
         });
-    }
-
-    /**
-     * Prefers the leader, which keeps a connection open for the next write. A client that waits for a lock prefers a
-     * follower, because its renewals and its wait already take two of the leader's connections.
-     */
-    private @Nullable Endpoint next(Set<Endpoint> tried) {
-        if (isWaitingForLock.getAsBoolean()) {
-            Set<Endpoint> skipped = new HashSet<>(tried);
-            List<Endpoint> known = endpoints.all();
-            known.stream()
-                    .filter(server -> server.equals(endpoints.leader()) || !endpoints.isUsable(server))
-                    .forEach(skipped::add);
-            Endpoint follower = endpoints.choose(false, skipped);
-            if (follower != null && known.contains(follower)) {
-                return follower;
-            }
-        }
-        return endpoints.choose(true, tried);
     }
 
     private void probe(Endpoint member, String clusterId) {
@@ -175,7 +156,11 @@ public final class MemberDiscovery {
     private void get(
             HttpTransport transport, Endpoint server, HttpTransport.Request request, Consumer<ServerReport> then) {
         Cluster cluster = endpoints.cluster();
-        HttpTransport.Exchange exchange = transport.open(server, request.expecting(cluster));
+        // Asking the leader keeps a connection open for the next write. A client that waits for a lock rarely writes, and
+        // saves that connection by using the one of its renewals.
+        HttpTransport.Exchange exchange = isWaitingForLock.getAsBoolean() && server.equals(endpoints.leader())
+                ? transport.openUrgent(server, request.expecting(cluster))
+                : transport.open(server, request.expecting(cluster));
         Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
         var unused = exchange.reply().whenComplete((reply, failure) -> {
             disarm.run();

@@ -44,7 +44,9 @@ final class SharedStream implements WatchListener {
     /** When the stream was last live, denied, or excused by an outage. */
     long sinceNanos;
 
-    String lastFailure = "no server has started it";
+    /** Why all servers have failed since the stream was last live, or null if it may only be slow. */
+    @Nullable String failure;
+
     private final SharedWatches owner;
     private @Nullable Watch watch;
     /** The entries of the listing that is in progress, or null if there is none. */
@@ -150,13 +152,14 @@ final class SharedStream implements WatchListener {
     private void becomeLive() {
         phase = Phase.LIVE;
         isFailing = false;
-        owner.openPending();
+        failure = null;
+        owner.streamWorks();
     }
 
     @Override
     public void disconnected(String reason) {
         synchronized (owner) {
-            lastFailure = reason;
+            failure = reason;
             phase = phase == Phase.LIVE ? Phase.DOWN : phase;
         }
     }

@@ -40,6 +40,8 @@ public final class SharedWatches extends Supervisor.Task {
     private final List<SharedStream> streams = new ArrayList<>();
     private long lastKeySubscription;
     private boolean hasWarned;
+    /** Whether a stream has worked, so that a slow start means overload, which polling would only increase. */
+    private boolean hasWorked;
 
     public SharedWatches(Watches watches) {
         this.watches = watches;
@@ -91,9 +93,14 @@ public final class SharedWatches extends Supervisor.Task {
         }
     }
 
-    synchronized void openPending() {
+    synchronized void streamWorks() {
+        hasWorked = true;
+        openPending();
+    }
+
+    private void openPending() {
         while (!pending.isEmpty()
-                && (pending.size() >= SELECTORS_MAX || streams.stream().noneMatch(SharedWatches::isStarting))) {
+                && (pending.size() >= SELECTORS_MAX || streams.stream().noneMatch(this::isStarting))) {
             List<Subscription.Topic> group = new ArrayList<>();
             int chars = 0;
             for (Subscription.Topic topic : pending) {
@@ -104,9 +111,7 @@ public final class SharedWatches extends Supervisor.Task {
                 chars += queryChars(topic);
             }
             for (SharedStream stream : streams) {
-                boolean mayMove = group.size() < SELECTORS_MAX
-                        && !isStarting(stream)
-                        && stream.phase != SharedStream.Phase.DENIED;
+                boolean mayMove = group.size() < SELECTORS_MAX && (stream.phase == SharedStream.Phase.LIVE || (stream.isFailing && stream.phase != SharedStream.Phase.DENIED));
                 List<Subscription.Topic> used = mayMove ? stream.usedTopics() : List.of();
                 int more = used.stream().mapToInt(SharedWatches::queryChars).sum();
                 if (fits(group.size() + used.size(), chars + more)) {
@@ -118,8 +123,12 @@ public final class SharedWatches extends Supervisor.Task {
         }
     }
 
-    private static boolean isStarting(SharedStream stream) {
-        return stream.phase == SharedStream.Phase.STARTING && !stream.isFailing;
+    private boolean isStarting(SharedStream stream) {
+        return stream.phase == SharedStream.Phase.STARTING && !stream.isFailing && !isOverdue(stream);
+    }
+
+    private boolean isOverdue(SharedStream stream) {
+        return watches.timer.nanoTime() - stream.sinceNanos > watches.pacer.newConnectionNanos();
     }
 
     private static boolean fits(int selectors, int queryChars) {
@@ -176,7 +185,7 @@ public final class SharedWatches extends Supervisor.Task {
         } else if (!used.isEmpty()) {
             stream.phase = SharedStream.Phase.DENIED;
             stream.sinceNanos = watches.timer.nanoTime();
-            stream.lastFailure = String.valueOf(reason.getMessage());
+            stream.failure = String.valueOf(reason.getMessage());
             markFailing(stream);
         }
     }
@@ -185,12 +194,6 @@ public final class SharedWatches extends Supervisor.Task {
         List<Subscription> affected = stream.subscriptions();
         stream.isFailing = true;
         watches.run(() -> wake(affected));
-        if (!hasWarned) {
-            hasWarned = true;
-            String text = "the watch of this client's registrations and waits fails, so it polls instead: "
-                    + stream.lastFailure;
-            watches.run(() -> log.warn(text, null));
-        }
     }
 
     static void wake(List<Subscription> subscriptions) {
@@ -206,8 +209,20 @@ public final class SharedWatches extends Supervisor.Task {
         for (int i = streams.size() - 1; i >= 0; i = Math.min(i, streams.size()) - 1) {
             check(streams.get(i), nowNanos);
         }
-        hasWarned = hasWarned && streams.stream().anyMatch(stream -> stream.isFailing);
+        warnOnce();
         openPending();
+    }
+
+    private void warnOnce() {
+        String failure = null;
+        for (SharedStream stream : streams) {
+            failure = stream.isFailing && stream.failure != null ? stream.failure : failure;
+        }
+        if (failure != null && !hasWarned) {
+            String text = "the watch of this client's registrations and waits fails, so it polls instead: " + failure;
+            watches.run(() -> log.warn(text, null));
+        }
+        hasWarned = failure != null || (hasWarned && streams.stream().anyMatch(stream -> stream.isFailing));
     }
 
     private void check(SharedStream stream, long nowNanos) {
@@ -223,7 +238,7 @@ public final class SharedWatches extends Supervisor.Task {
             stream.open(watches);
             if (stream.phase == SharedStream.Phase.LIVE || watches.pacer.isBackingOff()) {
                 stream.sinceNanos = nowNanos;
-            } else if (!stream.isFailing && nowNanos - stream.sinceNanos > watches.pacer.newConnectionNanos()) {
+            } else if (!stream.isFailing && isOverdue(stream) && (stream.failure != null || !hasWorked)) {
                 markFailing(stream);
             }
         }
