@@ -1,0 +1,133 @@
+package io.balsa.benchmarks.holds;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The client under test, in a dedicated JVM so that its threads, connections and CPU time can be counted. */
+public final class ClientProcess implements AutoCloseable {
+    private static final Duration TTL = Duration.ofSeconds(15);
+
+    /** The lines of the process's input. The response to each is the number of threads. */
+    enum Request {
+        /** Creates a client, and lets it make a first call. */
+        CONNECT,
+        /** Starts to take the holds. */
+        TAKE,
+        /** Waits until the client has all its locks. */
+        AWAIT,
+        /** Does nothing else. */
+        THREADS,
+        LEAVE
+    }
+
+    private final Process process;
+
+    /** Starts the process. The classes in {@code clientJar} replace those of this build. */
+    ClientProcess(Library library, @Nullable Path clientJar, Hold hold, int count, List<String> servers)
+            throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                ProcessHandle.current().info().command().orElse("java"),
+                "-Xmx512m",
+                "-cp",
+                (clientJar == null ? "" : clientJar + File.pathSeparator) + System.getProperty("java.class.path"),
+                ClientProcess.class.getName(),
+                library.name(),
+                hold.name(),
+                Integer.toString(count)));
+        command.addAll(servers);
+        process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    /** Runs the process, which exits at the end of its input. The arguments are the library, hold, count and servers. */
+    public static void main(String[] arguments) {
+        try {
+            serve(
+                    Library.valueOf(arguments[0]),
+                    Hold.valueOf(arguments[1]),
+                    Integer.parseInt(arguments[2]),
+                    List.of(arguments).subList(3, arguments.length));
+        } catch (Exception | LinkageError failure) { // The client libraries declare Exception.
+            System.err.println("the client has failed: " + failure);
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    private static void serve(Library library, Hold hold, int count, List<String> servers) throws Exception {
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
+        List<Recipes> clients = new ArrayList<>();
+        CompletableFuture<?> taken = CompletableFuture.completedFuture(true);
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            switch (Request.valueOf(line)) {
+                case CONNECT -> {
+                    clients.add(library.connect(servers, TTL));
+                    var unused = clients.get(0).count(Hold.REGISTRATIONS);
+                }
+                case TAKE -> taken = clients.get(0).take(hold, count);
+                case AWAIT -> taken.get(HoldTrial.WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
+                case THREADS -> {}
+                case LEAVE -> clients.remove(0).leave();
+            }
+            System.out.println(ManagementFactory.getThreadMXBean().getThreadCount());
+        }
+    }
+
+    /** Executes a request, and returns the number of Java threads after it. */
+    int send(Request request) throws IOException {
+        process.outputWriter().append(request + "\n").flush();
+        String line = process.inputReader().readLine();
+        if (line == null) {
+            throw new IOException("the client has exited during " + request);
+        }
+        return Integer.parseInt(line);
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    /** Returns the number of the process's TCP connections. */
+    long connections() throws IOException {
+        Path proc = Path.of("/proc", Long.toString(pid()));
+        Set<String> files = new HashSet<>();
+        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(proc.resolve("fd"))) {
+            for (Path descriptor : descriptors) {
+                try {
+                    files.add(Files.readSymbolicLink(descriptor).toString());
+                } catch (NoSuchFileException closed) {
+                    // It has been closed since it was listed.
+                }
+            }
+        }
+        long connections = 0;
+        for (Path table : List.of(proc.resolve("net/tcp"), proc.resolve("net/tcp6"))) {
+            for (String line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+                String inode = line.strip().split(" +", -1)[9];
+                connections += files.remove("socket:[" + inode + "]") ? 1 : 0;
+            }
+        }
+        return connections;
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}
