@@ -5,6 +5,8 @@ import io.balsa.benchmarks.fleet.Pools.Lane;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -18,31 +20,46 @@ final class BalsaInstance extends Instance {
     private static final long TRUSTED_NANOS = TTL.toNanos() / 3 * 2;
     private static final Duration DEADLINE = Duration.ofSeconds(5);
     private static final Duration WAIT_DEADLINE = Duration.ofSeconds(50);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
     private static final String TTL_JSON = "{\"ttl\":\"" + TTL.toSeconds() + "s\"}";
     private static final Pattern LEASE_ID = Pattern.compile("\"(?:lease|fence)\":(\\d+)");
 
     private final Router router;
-    private boolean isWaiting;
-    private int renewalsInFlight;
+    private final SharedWatch watch;
+    private final List<Lease> leases = new ArrayList<>();
+    private Runnable wakeRegistration = () -> {};
+    private Runnable wakeCandidacy = () -> {};
+    private boolean isPolling;
+    private boolean hasOutlastedPoll;
 
     BalsaInstance(int number, int elections, Router router) {
         super(number, elections);
         this.router = router;
+        this.watch = new SharedWatch(router, REGISTRY + number, () -> {
+            wakeRegistration.run();
+            wakeCandidacy.run();
+        });
     }
 
     @Override
     void start() {
         new BalsaWatch(router, "prefix=" + CONFIG, this::onWatchData, isOpen -> watches = isOpen).connect();
-        new BalsaWatch(router, "key=" + REGISTRY + number, line -> {}, isOpen -> {}).connect();
         campaign();
+        watch.connect();
         register();
-        router.arm(Duration.ofSeconds(1), () -> router.keepPolling(() -> isWaiting));
+        router.arm(Duration.ofSeconds(1), () -> router.keepPolling(() -> isPolling));
     }
 
     /** Repeats a write until a server responds. */
-    private void write(String line, String body, Consumer<Reply> then) {
+    private void write(String line, String condition, String body, Consumer<Reply> then) {
         String request = router.pools.request(
-                line, body, "Content-Type: application/json\r\n", "Idempotency-Key: " + UUID.randomUUID() + "\r\n");
+                line,
+                body,
+                condition,
+                "Content-Type: application/json\r\n",
+                "Idempotency-Key: " + UUID.randomUUID() + "\r\n",
+                "Idempotency-Since: " + router.pools.newestRevision() + "\r\n");
         send(request, router.pacer.new Job(), then);
     }
 
@@ -58,48 +75,88 @@ final class BalsaInstance extends Instance {
 
     private void register() {
         long requestedAt = System.nanoTime();
-        write("POST /v1/leases", TTL_JSON, granted -> {
-            Lease lease = new Lease(granted, requestedAt, () -> {
-                lostLeases.addAndGet(registeredAtNanos == NEVER ? 0 : 1);
+        write("POST /v1/leases", "", TTL_JSON, granted -> new Registration(granted, requestedAt));
+    }
+
+    /** A lease, and the key that is written with it whenever the watch shows it missing. */
+    private final class Registration {
+        private final Lease lease;
+        /** A revision at which a response has shown the key to exist. */
+        private long presentAtRevision = -1;
+
+        private long probeAtNanos;
+        private boolean isWriting;
+        private boolean isWritten;
+
+        Registration(Reply granted, long requestedAtNanos) {
+            lease = new Lease(granted, requestedAtNanos, () -> {
+                lostLeases.addAndGet(isWritten ? 1 : 0);
                 registeredAtNanos = NEVER;
-                register();
+                router.arm(PAUSE, BalsaInstance.this::register);
             });
-            write("PUT /v1/kv/" + REGISTRY + number + "?lease=" + lease.id, "address", written -> {
-                if (written.status() < 300) {
-                    lease.report(at -> registeredAtNanos = at);
-                } else {
-                    lease.lose();
-                }
-            });
-        });
+            wakeRegistration = this::step;
+            lease.report(at -> step());
+        }
+
+        private void step() {
+            if (lease.hasEnded) {
+                return;
+            }
+            boolean isMissing = watch.absentAtRevision > presentAtRevision;
+            registeredAtNanos = isWritten && !isMissing ? lease.renewedAtNanos : NEVER;
+            boolean mustProbe = watch.isFailing && System.nanoTime() - probeAtNanos >= 0;
+            if ((isMissing || mustProbe) && !isWriting && lease.leftNanos() > 0) {
+                isWriting = true;
+                String line = "PUT /v1/kv/" + REGISTRY + number + "?lease=" + lease.id;
+                write(line, "If-None-Match: *\r\n", "address", this::written);
+            }
+        }
+
+        private void written(Reply reply) {
+            isWriting = false;
+            if (reply.status() < 300 || reply.status() == 412) {
+                isWritten |= reply.status() < 300;
+                presentAtRevision = reply.revision();
+                probeAtNanos = System.nanoTime() + PROBE_INTERVAL.toNanos();
+                step();
+            } else {
+                lease.lose();
+            }
+        }
     }
 
     private void campaign() {
         long requestedAt = System.nanoTime();
-        write("POST /v1/locks/" + election + "?queue", TTL_JSON, queued -> new Candidacy(queued, requestedAt));
+        write("POST /v1/locks/" + election + "?queue", "", TTL_JSON, queued -> new Candidacy(queued, requestedAt));
     }
 
-    /** A queue entry, and the long poll that waits for its lock. */
+    /** A queue entry. It waits for its lock with one long poll, and then on the watch unless that fails. */
     private final class Candidacy {
         private final Lease entry;
         private final RetryPacer.Job job = router.pacer.new Job();
         private Runnable cancelPoll = () -> {};
         private BooleanSupplier isPollOutdated = () -> false;
+        private boolean isWatching;
 
         Candidacy(Reply queued, long requestedAtNanos) {
             entry = new Lease(queued, requestedAtNanos, () -> {
                 cancelPoll.run();
                 job.reset();
-                isWaiting = false;
+                isPolling = false;
+                isWatching = false;
+                hasOutlastedPoll &= !leads;
                 loseCandidacy();
                 campaign();
             });
+            wakeCandidacy = this::checkWatch;
             entry.report(at -> {
                 campaigningAtNanos = at;
-                if (isWaiting && isPollOutdated.getAsBoolean()) {
+                if (isPolling && isPollOutdated.getAsBoolean()) {
                     cancelPoll.run();
                     job.reset();
                     await();
+                } else {
+                    checkWatch();
                 }
             });
             if (queued.status() != 201 || !lead()) {
@@ -110,12 +167,31 @@ final class BalsaInstance extends Instance {
         private boolean lead() {
             entry.isHeld = entry.leftNanos() > 0;
             leads = entry.isHeld;
-            isWaiting = !leads;
+            isPolling &= !leads;
+            isWatching &= !leads;
             return leads;
         }
 
+        private void checkWatch() {
+            if (isWatching && !(watch.holder == entry.id && lead()) && watch.isFailing) {
+                await();
+            }
+        }
+
         private void await() {
-            isWaiting = true;
+            if (hasOutlastedPoll) {
+                watch.followLock(election);
+            }
+            isWatching = hasOutlastedPoll && !watch.isFailing;
+            isPolling = !isWatching;
+            if (isWatching) {
+                checkWatch();
+            } else {
+                poll();
+            }
+        }
+
+        private void poll() {
             long changes = router.routeChanges();
             long start = System.nanoTime();
             isPollOutdated = () ->
@@ -124,6 +200,7 @@ final class BalsaInstance extends Instance {
             cancelPoll = router.call(new Router.Call(Lane.LOCK_WAIT, request, WAIT_DEADLINE, job, reply -> {
                 if (reply.status() == 409) {
                     job.reset();
+                    hasOutlastedPoll = true;
                     await();
                 } else if (reply.status() == 404) {
                     entry.lose();
@@ -134,21 +211,29 @@ final class BalsaInstance extends Instance {
         }
     }
 
+    /** Renews the leases that are due within half of their period. */
+    private void renewAllThatAreDueSoon() {
+        router.together(() -> List.copyOf(leases).forEach(Lease::renewIfDueSoon));
+    }
+
     /** A lease that is renewed after a quarter of its TTL. Only a holder gives it up, after two thirds. */
     private final class Lease {
-        private final String id;
+        private final long id;
         private final Runnable onLoss;
         private final RetryPacer.Job job = router.pacer.new Job();
         private LongConsumer onRenewal = at -> {};
         private long renewedAtNanos;
+        private Runnable cancelRenewal = () -> {};
+        private boolean isOnSchedule;
         private boolean isHeld;
         private boolean hasEnded;
 
         Lease(Reply granted, long requestedAtNanos, Runnable onLoss) {
             Matcher found = LEASE_ID.matcher(granted.body());
-            this.id = granted.status() < 300 && found.find() ? found.group(1) : "0";
+            this.id = granted.status() < 300 && found.find() ? Long.parseLong(found.group(1)) : 0;
             this.onLoss = onLoss;
-            renewed(requestedAtNanos, 0);
+            leases.add(this);
+            renewed(requestedAtNanos);
         }
 
         void report(LongConsumer listener) {
@@ -162,11 +247,22 @@ final class BalsaInstance extends Instance {
             return renewedAtNanos + TRUSTED_NANOS - System.nanoTime();
         }
 
-        private void renewed(long sentAtNanos, long earlyNanos) {
+        private void renewed(long sentAtNanos) {
             renewedAtNanos = sentAtNanos;
             job.reset();
             onRenewal.accept(sentAtNanos);
-            router.arm(Duration.ofNanos(sentAtNanos + RENEWAL_NANOS - earlyNanos - System.nanoTime()), this::renew);
+            isOnSchedule = true;
+            cancelRenewal = router.arm(
+                    Duration.ofNanos(sentAtNanos + RENEWAL_NANOS - System.nanoTime()),
+                    BalsaInstance.this::renewAllThatAreDueSoon);
+        }
+
+        private void renewIfDueSoon() {
+            if (isOnSchedule && System.nanoTime() - renewedAtNanos >= RENEWAL_NANOS / 2) {
+                isOnSchedule = false;
+                cancelRenewal.run();
+                renew();
+            }
         }
 
         private void renew() {
@@ -175,17 +271,15 @@ final class BalsaInstance extends Instance {
                 return;
             }
             long sentAt = System.nanoTime();
-            long earlyNanos = renewalsInFlight++ == 0 ? 0 : RENEWAL_NANOS / 8;
             long holderPauseNanos = Math.min(RENEWAL_NANOS / 4, Math.max(leftNanos(), DEADLINE.toNanos()) / 10);
             job.pauseAtMost(isHeld ? holderPauseNanos : RENEWAL_NANOS);
             Duration deadline = leftNanos() > 0 ? TimeLimit.min(DEADLINE, Duration.ofNanos(leftNanos())) : DEADLINE;
             String request = router.pools.request("POST /v1/leases/" + id + "/keepalive", "");
             router.call(new Router.Call(Lane.RENEWALS, request, deadline, job, reply -> {
-                renewalsInFlight--;
                 if (reply.status() == 0) {
                     job.retry(isHeld ? Duration.ofNanos(leftNanos()) : TimeLimit.FOREVER, this::renew);
                 } else if (reply.status() == 200 && !hasEnded) {
-                    renewed(sentAt, earlyNanos);
+                    renewed(sentAt);
                 } else {
                     lose();
                 }
@@ -195,9 +289,11 @@ final class BalsaInstance extends Instance {
         void lose() {
             if (!hasEnded) {
                 hasEnded = true;
+                leases.remove(this);
+                cancelRenewal.run();
                 job.reset();
                 if (isHeld) {
-                    write("DELETE /v1/leases/" + id, "", revoked -> {});
+                    write("DELETE /v1/leases/" + id, "", "", revoked -> {});
                 }
                 onLoss.run();
             }

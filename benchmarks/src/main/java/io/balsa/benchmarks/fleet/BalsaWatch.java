@@ -18,12 +18,14 @@ final class BalsaWatch {
     private final Consumer<Boolean> onOpen;
     private final RetryPacer.Job job;
     private final BitSet tried = new BitSet();
+    private boolean isClosed;
 
     // State of the current connection.
     private long connectedAtNanos;
     private boolean hasEvent;
     private String partialLine = "";
     private Runnable cancelTimeout = () -> {};
+    private Runnable disconnect = () -> {};
 
     /** Creates a watch that passes complete lines to {@code onLines}, and tells {@code onOpen} whether it is current. */
     BalsaWatch(Router router, String selector, Consumer<String> onLines, Consumer<Boolean> onOpen) {
@@ -46,6 +48,7 @@ final class BalsaWatch {
         hasEvent = false;
         partialLine = "";
         HttpConnection connection = router.pools.connect(server);
+        disconnect = connection::close;
         cancelTimeout = router.arm(HEARTBEAT_TIMEOUT, connection::close);
         String request = router.pools.request(
                 "GET /v1/watch?" + selector + "&initial",
@@ -55,8 +58,17 @@ final class BalsaWatch {
         connection.send(request, true, reply -> received(server, connection, reply));
     }
 
+    void close() {
+        isClosed = true;
+        job.reset();
+        disconnect.run();
+    }
+
     private void received(int server, HttpConnection connection, Reply reply) {
         cancelTimeout.run();
+        if (isClosed) {
+            return;
+        }
         if (reply.isLast()) {
             connection.close();
             onOpen.accept(false);

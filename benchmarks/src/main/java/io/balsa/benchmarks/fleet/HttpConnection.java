@@ -30,9 +30,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
      * @param status 0 if the connection has failed
      * @param leaderUrl the leader's URL if a follower has forwarded the request, otherwise empty
      * @param cluster the UUID of the server's cluster, or empty
+     * @param revision the store's revision, or 0
      */
-    record Reply(int status, String leaderUrl, String cluster, String body, boolean isLast) {
-        static final Reply FAILED = new Reply(0, "", "", "", true);
+    record Reply(int status, String leaderUrl, String cluster, long revision, String body, boolean isLast) {
+        static final Reply FAILED = new Reply(0, "", "", 0, "", true);
+
+        Reply withStatus(int other) {
+            return new Reply(other, leaderUrl, cluster, revision, body, isLast);
+        }
     }
 
     private final ChannelFuture connected;
@@ -42,6 +47,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private int status;
     private String leaderUrl = "";
     private String cluster = "";
+    private long revision;
     private String body = "";
     private boolean closes;
 
@@ -88,17 +94,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             status = head.status().code();
             leaderUrl = head.headers().get("Raft-Leader-Url", "");
             cluster = head.headers().get("Raft-Cluster", "");
+            revision = Long.parseLong(head.headers().get("Kv-Revision", "0"));
             closes = head.headers().contains("Connection", "close", true);
             body = "";
         }
         if (part instanceof HttpContent content) {
             body += content.content().toString(StandardCharsets.ISO_8859_1);
             if (part instanceof LastHttpContent) {
-                finish(new Reply(status, leaderUrl, cluster, body, true));
+                finish(new Reply(status, leaderUrl, cluster, revision, body, true));
             } else if (streams && status == 200 && listener != null) {
                 String chunk = body;
                 body = "";
-                listener.accept(new Reply(status, leaderUrl, cluster, chunk, false));
+                listener.accept(new Reply(status, leaderUrl, cluster, revision, chunk, false));
             }
         }
     }

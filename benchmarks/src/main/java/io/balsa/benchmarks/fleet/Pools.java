@@ -32,6 +32,7 @@ final class Pools {
     private final List<Idle> idle = new ArrayList<>();
 
     private String cluster = "";
+    private long newestRevision;
 
     Pools(int instance, EventLoop loop, List<InetSocketAddress> servers, Security security) {
         this.security = security;
@@ -56,20 +57,41 @@ final class Pools {
         return new HttpConnection(loop, local, servers.get(server), security.tls());
     }
 
-    /** Sends a request on a connection from {@link #take}, and then returns that to its pool. */
-    void send(Lane lane, int server, HttpConnection connection, String request, Consumer<Reply> then) {
-        connection.send(request, false, reply -> {
-            cluster = reply.status() / 100 == 2 ? reply.cluster() : cluster;
-            if (lane != Lane.LOCK_WAIT && connection.isOpen()) {
-                idle.add(new Idle(connection, lane, server, System.nanoTime()));
-            } else {
-                connection.close();
-            }
-            then.accept(reply);
-        });
+    long newestRevision() {
+        return newestRevision;
     }
 
-    HttpConnection take(Lane lane, int server) {
+    /** Returns an exchange on an idle or new connection, which returns to its pool after the response. */
+    Exchange take(Lane lane, int server) {
+        HttpConnection connection = idleOrNew(lane, server);
+        return new Exchange() {
+            @Override
+            public void send(String request, Consumer<Reply> then) {
+                connection.send(request, false, reply -> {
+                    cluster = reply.status() / 100 == 2 ? reply.cluster() : cluster;
+                    newestRevision = Math.max(newestRevision, reply.revision());
+                    if (lane != Lane.LOCK_WAIT && connection.isOpen()) {
+                        idle.add(new Idle(connection, lane, server, System.nanoTime()));
+                    } else {
+                        connection.close();
+                    }
+                    then.accept(reply);
+                });
+            }
+
+            @Override
+            public boolean isOpen() {
+                return connection.isOpen();
+            }
+
+            @Override
+            public void close() {
+                connection.close();
+            }
+        };
+    }
+
+    private HttpConnection idleOrNew(Lane lane, int server) {
         while (!idle.isEmpty() && System.nanoTime() - idle.get(0).sinceNanos() > IDLE_NANOS_MAX) {
             idle.remove(0).connection().close();
         }

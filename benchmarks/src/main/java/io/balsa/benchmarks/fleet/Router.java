@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses servers, retries and searches for the leader as the Java client does, as far as that affects the servers' load.
@@ -52,6 +53,8 @@ final class Router implements Scheduler {
     private boolean isPolling;
     private int preferred;
     private int leader = NONE;
+    private boolean isCollecting;
+    private @Nullable RenewalRound round;
 
     /** What the instance knows about one server. */
     private static final class Server {
@@ -103,6 +106,26 @@ final class Router implements Scheduler {
         return attempts::release;
     }
 
+    /** Sends the first attempts of the renewals that {@code task} starts in one request. */
+    void together(Runnable task) {
+        isCollecting = true;
+        task.run();
+        isCollecting = false;
+        RenewalRound collected = round;
+        round = null;
+        if (collected != null) {
+            collected.send();
+        }
+    }
+
+    private Exchange take(Lane lane, int server) {
+        if (!isCollecting || lane != Lane.RENEWALS) {
+            return pools.take(lane, server);
+        }
+        round = round == null ? new RenewalRound(pools, server) : round;
+        return round.join(server);
+    }
+
     /** The attempts of one call. The first that is overdue stays open, and can still end the call. */
     private final class Attempts {
         private final Call call;
@@ -111,7 +134,7 @@ final class Router implements Scheduler {
         private final Backoff backoff = new Backoff();
         private final BitSet tried = new BitSet();
         private final Runnable cancelDeadline;
-        private final List<HttpConnection> open = new ArrayList<>();
+        private final List<Exchange> open = new ArrayList<>();
         private Runnable cancelStep = () -> {};
         private int attempt;
         private boolean hasEnded;
@@ -142,7 +165,7 @@ final class Router implements Scheduler {
             }
             int number = ++attempt;
             long sentAt = System.nanoTime();
-            HttpConnection connection = pools.take(call.lane(), server);
+            Exchange connection = take(call.lane(), server);
             open.add(connection);
             Runnable cancelTimeout = arm(timeout(server, sentAt), () -> abandon(server, connection));
             Runnable cancelSearch = isPaced
@@ -159,7 +182,7 @@ final class Router implements Scheduler {
                 cancelTimeout.run();
                 cancelSearch.run();
             };
-            pools.send(call.lane(), server, connection, call.request(), reply -> {
+            connection.send(call.request(), reply -> {
                 if (open.remove(connection)) {
                     received(server, reply, number == attempt, System.nanoTime() - sentAt);
                 }
@@ -175,7 +198,7 @@ final class Router implements Scheduler {
             return Duration.ofNanos(Math.max(nanos, ATTEMPT_NANOS_MIN));
         }
 
-        private void abandon(int server, HttpConnection connection) {
+        private void abandon(int server, Exchange connection) {
             if (hasEnded) {
                 return;
             }
@@ -253,9 +276,9 @@ final class Router implements Scheduler {
             hasEnded = true;
             cancelStep.run();
             cancelDeadline.run();
-            List<HttpConnection> unanswered = List.copyOf(open);
+            List<Exchange> unanswered = List.copyOf(open);
             open.clear();
-            unanswered.forEach(HttpConnection::close);
+            unanswered.forEach(Exchange::close);
         }
     }
 
@@ -322,9 +345,9 @@ final class Router implements Scheduler {
     }
 
     private void get(int server, String path, Consumer<Reply> then) {
-        HttpConnection connection = pools.take(Lane.MAIN, server);
+        Exchange connection = pools.take(Lane.MAIN, server);
         Runnable disarm = arm(STATUS_MAX, connection::close);
-        pools.send(Lane.MAIN, server, connection, pools.request("GET " + path, ""), reply -> {
+        connection.send(pools.request("GET " + path, ""), reply -> {
             disarm.run();
             then.accept(reply);
         });
