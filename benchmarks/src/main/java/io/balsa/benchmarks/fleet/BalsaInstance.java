@@ -8,10 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.regex.Matcher;
+import java.util.function.ObjLongConsumer;
 import java.util.regex.Pattern;
 
 /** Sends the requests of {@link JavaInstance} at the same times, but without its threads. Confined to its event loop. */
@@ -26,6 +27,9 @@ final class BalsaInstance extends Instance {
     private static final Pattern LEASE_ID = Pattern.compile("\"(?:lease|fence)\":(\\d+)");
 
     private final Router router;
+    /** Limits the messages of all instances of a generator. */
+    private final Semaphore lossesToLog;
+
     private final SharedWatch watch;
     private final List<Lease> leases = new ArrayList<>();
     private Runnable wakeRegistration = () -> {};
@@ -33,8 +37,9 @@ final class BalsaInstance extends Instance {
     private boolean isPolling;
     private boolean hasOutlastedPoll;
 
-    BalsaInstance(int number, int elections, Router router) {
+    BalsaInstance(int number, int elections, Router router, Semaphore lossesToLog) {
         super(number, elections);
+        this.lossesToLog = lossesToLog;
         this.router = router;
         this.watch = new SharedWatch(router, REGISTRY + number, () -> {
             wakeRegistration.run();
@@ -73,9 +78,20 @@ final class BalsaInstance extends Instance {
         }));
     }
 
-    private void register() {
+    /** Requests a lease or a queue entry until the servers grant one, and passes on the time of that request too. */
+    private void obtain(String line, ObjLongConsumer<Reply> then) {
         long requestedAt = System.nanoTime();
-        write("POST /v1/leases", "", TTL_JSON, granted -> new Registration(granted, requestedAt));
+        write(line, "", TTL_JSON, reply -> {
+            if (reply.status() < 300) {
+                then.accept(reply, requestedAt);
+            } else {
+                router.arm(PAUSE, () -> obtain(line, then));
+            }
+        });
+    }
+
+    private void register() {
+        obtain("POST /v1/leases", Registration::new);
     }
 
     /** A lease, and the key that is written with it whenever the watch shows it missing. */
@@ -120,14 +136,13 @@ final class BalsaInstance extends Instance {
                 probeAtNanos = System.nanoTime() + PROBE_INTERVAL.toNanos();
                 step();
             } else {
-                lease.lose();
+                lease.rejected(reply);
             }
         }
     }
 
     private void campaign() {
-        long requestedAt = System.nanoTime();
-        write("POST /v1/locks/" + election + "?queue", "", TTL_JSON, queued -> new Candidacy(queued, requestedAt));
+        obtain("POST /v1/locks/" + election + "?queue", Candidacy::new);
     }
 
     /** A queue entry. It waits for its lock with one long poll, and then on the watch unless that fails. */
@@ -203,7 +218,7 @@ final class BalsaInstance extends Instance {
                     hasOutlastedPoll = true;
                     await();
                 } else if (reply.status() == 404) {
-                    entry.lose();
+                    entry.rejected(reply);
                 } else if (reply.status() != 200 || !lead()) {
                     job.retry(TimeLimit.FOREVER, this::await);
                 }
@@ -229,8 +244,11 @@ final class BalsaInstance extends Instance {
         private boolean hasEnded;
 
         Lease(Reply granted, long requestedAtNanos, Runnable onLoss) {
-            Matcher found = LEASE_ID.matcher(granted.body());
-            this.id = granted.status() < 300 && found.find() ? Long.parseLong(found.group(1)) : 0;
+            this.id = Long.parseLong(LEASE_ID.matcher(granted.body())
+                    .results()
+                    .findFirst()
+                    .orElseThrow()
+                    .group(1));
             this.onLoss = onLoss;
             leases.add(this);
             renewed(requestedAtNanos);
@@ -281,12 +299,22 @@ final class BalsaInstance extends Instance {
                 } else if (reply.status() == 200 && !hasEnded) {
                     renewed(sentAt);
                 } else {
-                    lose();
+                    rejected(reply);
                 }
             }));
         }
 
-        void lose() {
+        /** Loses the lease, and logs the cause. A loss before the TTL has passed is a fault of the servers. */
+        void rejected(Reply reply) {
+            Duration unconfirmed = Duration.ofNanos(System.nanoTime() - renewedAtNanos);
+            if (!hasEnded && lossesToLog.tryAcquire()) {
+                System.err.println("instance " + number + " has lost lease " + id + ", " + unconfirmed.toMillis()
+                        + " ms after its last renewal: " + reply.body().strip());
+            }
+            lose();
+        }
+
+        private void lose() {
             if (!hasEnded) {
                 hasEnded = true;
                 leases.remove(this);

@@ -144,7 +144,6 @@ public final class FleetLoad implements Callable<Integer> {
         Duration rampUp = Duration.ofSeconds(rampUpSeconds);
         try (Cluster cluster = Cluster.start(servers, 3, Tuning.DEFAULT, work)) {
             cluster.awaitAllServing();
-            long begin = System.nanoTime();
             try (Fleet fleet = new Fleet(kind, secrets, size, elections, rampUp, cluster.addresses())) {
                 Store store = new Store(
                         kind == InstanceKind.ETCD,
@@ -154,7 +153,7 @@ public final class FleetLoad implements Callable<Integer> {
                     System.err.println(column + ": " + row + ": " + value);
                     rows.computeIfAbsent(row, name -> new LinkedHashMap<>()).put(column, value);
                 });
-                trial.settle(begin, rampUp, Duration.ofSeconds(settleSeconds));
+                trial.settle(rampUp, Duration.ofSeconds(settleSeconds));
                 boolean hasPassed = trial.idle(Duration.ofSeconds(seconds));
                 for (Fault fault : faults) {
                     hasPassed &= trial.survive(fault);

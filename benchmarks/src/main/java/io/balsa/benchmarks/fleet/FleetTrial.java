@@ -66,9 +66,9 @@ final class FleetTrial {
     }
 
     /** Waits until the fleet has started and has closed its surplus connections. Throws if it does not start. */
-    void settle(long startedAtNanos, Duration rampUp, Duration settling) throws IOException, InterruptedException {
+    void settle(Duration rampUp, Duration settling) throws IOException, InterruptedException {
         Thread.sleep(rampUp.toMillis());
-        awaitReady(startedAtNanos);
+        awaitReady(System.nanoTime()); // An earlier confirmation may be of a lease that has expired since.
         Thread.sleep(settling.toMillis());
     }
 

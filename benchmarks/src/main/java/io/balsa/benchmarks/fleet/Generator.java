@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class Generator {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int LOGGED_LOSSES_MAX = 5;
 
     private final EventLoop loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final AtomicLong latenessNanos = new AtomicLong();
@@ -43,10 +45,11 @@ public final class Generator {
                 .toList();
         Security security = Security.read(arguments[1]);
         Generator generator = new Generator();
+        Semaphore lossesToLog = new Semaphore(LOGGED_LOSSES_MAX);
         List<Instance> instances = new ArrayList<>();
         for (int number = numbers[2]; number < numbers[0]; number += numbers[1]) {
-            instances.add(
-                    InstanceKind.valueOf(arguments[0]).create(number, numbers[4], generator.loop, servers, security));
+            instances.add(InstanceKind.valueOf(arguments[0])
+                    .create(number, numbers[4], generator.loop, servers, security, lossesToLog));
         }
         for (Instance instance : instances) {
             var unused = generator.loop.schedule(

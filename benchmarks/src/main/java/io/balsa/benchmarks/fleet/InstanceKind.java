@@ -3,6 +3,7 @@ package io.balsa.benchmarks.fleet;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 
 /** The implementations of an {@link Instance}. */
 enum InstanceKind {
@@ -20,11 +21,20 @@ enum InstanceKind {
         return this == BALSA || this == JAVA;
     }
 
-    Instance create(int number, int elections, EventLoop loop, List<InetSocketAddress> servers, Security security) {
+    Instance create(
+            int number,
+            int elections,
+            EventLoop loop,
+            List<InetSocketAddress> servers,
+            Security security,
+            Semaphore lossesToLog) {
         return switch (this) {
             case BALSA, OTHER ->
                 new BalsaInstance(
-                        number, elections, new Router(loop, servers, new Pools(number, loop, servers, security)));
+                        number,
+                        elections,
+                        new Router(loop, servers, new Pools(number, loop, servers, security)),
+                        lossesToLog);
             case JAVA -> new JavaInstance(number, elections, servers);
             case ETCD -> new EtcdInstance(number, elections, loop, servers);
         };
