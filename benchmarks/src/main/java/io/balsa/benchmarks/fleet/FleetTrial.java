@@ -22,6 +22,7 @@ final class FleetTrial {
     /** The requests of a recovery are counted for at least this long, which also separates the faults. */
     private static final Duration RECOVERY_WINDOW = Duration.ofSeconds(15);
 
+    private static final Duration EARLY = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofSeconds(8);
     private static final Duration OUTAGE = Duration.ofSeconds(20);
     private static final long POLL_MILLIS = 250;
@@ -69,7 +70,13 @@ final class FleetTrial {
     void settle(Duration rampUp, Duration settling) throws IOException, InterruptedException {
         Thread.sleep(rampUp.toMillis());
         awaitReady(System.nanoTime()); // An earlier confirmation may be of a lease that has expired since.
-        Thread.sleep(settling.toMillis());
+        if (settling.compareTo(EARLY) > 0 && !store.isEtcd()) {
+            Thread.sleep(EARLY.toMillis());
+            connections(EARLY.toSeconds() + " s after the start");
+            Thread.sleep(settling.minus(EARLY).toMillis());
+        } else {
+            Thread.sleep(settling.toMillis());
+        }
     }
 
     /** Measures the idle fleet, and then single changes. Returns whether it has lost nothing since its start. */
@@ -90,7 +97,7 @@ final class FleetTrial {
         add("Idle: generator's CPU, cores", (fleet.cpuSeconds() - generator) / seconds);
         if (!store.isEtcd()) {
             add("Idle: requests/s per instance", requestsSince(requests) / secondsSince(begin) / size);
-            connections();
+            connections("Idle");
         }
         boolean isIntact = reportLosses("Start and idle", new Census(0, 0, 0, 0, 0, 0, 0), false);
         List<Double> millis = new ArrayList<>();
@@ -120,7 +127,7 @@ final class FleetTrial {
         return Arrays.stream(requests()).sum() - Arrays.stream(before).sum();
     }
 
-    private void connections() throws IOException, InterruptedException {
+    private void connections(String phase) throws IOException, InterruptedException {
         double atLeader = 0;
         double atFollowers = 0;
         for (Address server : cluster.addresses()) {
@@ -129,8 +136,8 @@ final class FleetTrial {
             atLeader += leads ? metrics.value("balsa_http_connections") : 0;
             atFollowers += leads ? 0 : metrics.value("balsa_http_connections");
         }
-        add("Idle: connections per instance, leader", atLeader / size);
-        add("Idle: connections per instance, both followers", atFollowers / size);
+        add(phase + ": connections per instance, leader", atLeader / size);
+        add(phase + ": connections per instance, both followers", atFollowers / size);
     }
 
     /** Injects a fault and waits for the fleet's recovery. Returns whether the fleet has lost only what it must. */
