@@ -53,7 +53,7 @@ final class BalsaInstance extends Instance {
         campaign();
         watch.connect();
         register();
-        router.arm(Duration.ofSeconds(1), () -> router.keepPolling(() -> isPolling));
+        router.arm(Duration.ofSeconds(1), () -> router.keepPolling(() -> !leads));
     }
 
     /** Repeats a write until a server responds. */

@@ -323,7 +323,7 @@ final class Router implements Scheduler {
 
         void query(int server) {
             if (!hasEnded) {
-                get(server, "/v1/status", reply -> received(server, reply));
+                get(Lane.MAIN, server, "/v1/status", reply -> received(server, reply));
             }
         }
 
@@ -344,8 +344,8 @@ final class Router implements Scheduler {
         }
     }
 
-    private void get(int server, String path, Consumer<Reply> then) {
-        Exchange connection = pools.take(Lane.MAIN, server);
+    private void get(Lane lane, int server, String path, Consumer<Reply> then) {
+        Exchange connection = pools.take(lane, server);
         Runnable disarm = arm(STATUS_MAX, connection::close);
         connection.send(pools.request("GET " + path, ""), reply -> {
             disarm.run();
@@ -374,18 +374,13 @@ final class Router implements Scheduler {
     }
 
     private void pollNext(BitSet tried, boolean isWaitingForLock) {
-        BitSet unwanted = (BitSet) tried.clone();
-        IntStream.range(0, servers.size())
-                .filter(server -> !isWaitingForLock || server == leader || servers.get(server).hasFailed)
-                .forEach(unwanted::set);
-        int follower = choose(unwanted);
-        int server = follower != NONE ? follower : leader == NONE || tried.get(leader) ? choose(tried) : leader;
+        int server = leader == NONE || tried.get(leader) ? choose(tried) : leader;
         if (server == NONE) {
             isPolling = false;
             return;
         }
         tried.set(server);
-        get(server, "/v1/status", reply -> {
+        get(isWaitingForLock && server == leader ? Lane.RENEWALS : Lane.MAIN, server, "/v1/status", reply -> {
             if (reply.status() == 200) {
                 IntStream.range(0, servers.size()).forEach(this::probe);
             }
@@ -402,7 +397,7 @@ final class Router implements Scheduler {
         if (server.hasFailed && now - server.probeAtNanos >= 0) {
             server.probeAtNanos = now + server.probePauseNanos;
             server.probePauseNanos = Math.min(2 * server.probePauseNanos, TimeUnit.MINUTES.toNanos(1));
-            get(number, "/version", reply -> {
+            get(Lane.MAIN, number, "/version", reply -> {
                 if (reply.status() == 200) {
                     server.hasFailed = false;
                     server.probeAtNanos = now;

@@ -24,6 +24,7 @@ final class MemberDiscoveryTest {
     private final ManualClock clock = new ManualClock();
     private final Endpoints endpoints = new Endpoints(List.of(LEADER, ONE, TWO), true, true, clock::nanoTime);
     private final List<Endpoint> polled = new ArrayList<>();
+    private final List<Endpoint> urgent = new ArrayList<>();
 
     private List<Endpoint> poll(boolean isWaitingForLock) {
         endpoints.setLeader(LEADER);
@@ -40,17 +41,13 @@ final class MemberDiscoveryTest {
     @Test
     void theLeaderComesFirst() {
         assertThat(poll(false)).startsWith(LEADER).hasSize(3);
+        assertThat(urgent).isEmpty();
     }
 
     @Test
-    void theLeaderComesLastWhileTheClientWaitsForALock() {
-        assertThat(poll(true)).endsWith(LEADER).hasSize(3);
-    }
-
-    @Test
-    void aFailedFollowerComesAfterTheLeader() {
-        endpoints.recordFailure(ONE);
-        assertThat(poll(true)).containsExactly(TWO, LEADER, ONE);
+    void aClientThatWaitsForALockAsksTheLeaderOnTheConnectionOfItsRenewals() {
+        assertThat(poll(true)).startsWith(LEADER).hasSize(3);
+        assertThat(urgent).containsExactly(LEADER);
     }
 
     @Test
@@ -79,6 +76,12 @@ final class MemberDiscoveryTest {
         public Exchange open(Endpoint endpoint, Request request) {
             polled.add(endpoint);
             return this;
+        }
+
+        @Override
+        public Exchange openUrgent(Endpoint endpoint, Request request) {
+            urgent.add(endpoint);
+            return open(endpoint, request);
         }
 
         @Override
