@@ -19,6 +19,9 @@ final class BalsaWatch {
     private final RetryPacer.Job job;
     private final BitSet tried = new BitSet();
     private boolean isClosed;
+    private boolean hasEventThisRound;
+    /** Whether a whole round of servers has failed since the last event. */
+    boolean hasFailedEverywhere;
 
     // State of the current connection.
     private long connectedAtNanos;
@@ -40,6 +43,8 @@ final class BalsaWatch {
         int server = router.choose(tried);
         if (server < 0) {
             tried.clear();
+            hasFailedEverywhere = !hasEventThisRound;
+            hasEventThisRound = false;
             job.retry(TimeLimit.FOREVER, this::connect);
             return;
         }
@@ -87,6 +92,8 @@ final class BalsaWatch {
             connection.close();
         } else if (!hasEvent && text.contains("\"progress\"")) {
             hasEvent = true;
+            hasEventThisRound = true;
+            hasFailedEverywhere = false;
             onOpen.accept(true);
             router.pacer.succeeded();
         }

@@ -23,6 +23,7 @@ final class SharedWatch {
     private BalsaWatch watch;
     private boolean hasLock;
     private boolean isLive;
+    private boolean hasWorked;
     private boolean hasListedKey;
     private Runnable cancelCheck = () -> {};
 
@@ -61,7 +62,8 @@ final class SharedWatch {
 
     private void check(long sinceNanos) {
         long now = System.nanoTime();
-        if (!router.pacer.isBackingOff() && now - sinceNanos > router.pacer.newConnectionNanos()) {
+        boolean mayBeSlow = hasWorked && !watch.hasFailedEverywhere;
+        if (!mayBeSlow && !router.pacer.isBackingOff() && now - sinceNanos > router.pacer.newConnectionNanos()) {
             isFailing = true;
             onNews.run();
         } else {
@@ -84,6 +86,7 @@ final class SharedWatch {
                 absentAtRevision = hasListedKey ? absentAtRevision : number(REVISION, line);
                 cancelCheck.run();
                 isLive = true;
+                hasWorked = true;
                 isFailing = false;
                 hasNews = true;
             }

@@ -6,7 +6,6 @@ import io.balsa.client.internal.protocol.ServerReport;
 import io.balsa.client.internal.support.Scheduler;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -15,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps {@link Endpoints} up to date with the cluster's members, in the background. An advertised address is added only
@@ -156,7 +154,8 @@ public final class MemberDiscovery {
     private void get(
             HttpTransport transport, Endpoint server, HttpTransport.Request request, Consumer<ServerReport> then) {
         Cluster cluster = endpoints.cluster();
-        // Asking the leader keeps a connection open for the next write. A client that waits for a lock rarely writes, and
+        // Asking the leader keeps a connection open for the next write. A client that waits for a lock rarely writes,
+        // and
         // saves that connection by using the one of its renewals.
         HttpTransport.Exchange exchange = isWaitingForLock.getAsBoolean() && server.equals(endpoints.leader())
                 ? transport.openUrgent(server, request.expecting(cluster))

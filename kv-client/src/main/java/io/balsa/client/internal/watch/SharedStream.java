@@ -45,7 +45,8 @@ final class SharedStream implements WatchListener {
     long sinceNanos;
 
     /** Why all servers have failed since the stream was last live, or null if it may only be slow. */
-    @Nullable String failure;
+    @Nullable
+    String failure;
 
     private final SharedWatches owner;
     private @Nullable Watch watch;

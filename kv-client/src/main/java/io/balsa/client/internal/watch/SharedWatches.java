@@ -111,7 +111,9 @@ public final class SharedWatches extends Supervisor.Task {
                 chars += queryChars(topic);
             }
             for (SharedStream stream : streams) {
-                boolean mayMove = group.size() < SELECTORS_MAX && (stream.phase == SharedStream.Phase.LIVE || (stream.isFailing && stream.phase != SharedStream.Phase.DENIED));
+                boolean mayMove = group.size() < SELECTORS_MAX
+                        && (stream.phase == SharedStream.Phase.LIVE
+                                || (stream.isFailing && stream.phase != SharedStream.Phase.DENIED));
                 List<Subscription.Topic> used = mayMove ? stream.usedTopics() : List.of();
                 int more = used.stream().mapToInt(SharedWatches::queryChars).sum();
                 if (fits(group.size() + used.size(), chars + more)) {
