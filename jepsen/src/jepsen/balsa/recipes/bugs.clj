@@ -43,7 +43,7 @@
    [["client/internal/lease/RenewingLease.java" "if (isAlive) {" "if (false) {"]]
 
    "a wait on a shared watch takes another's lock"
-   [["client/internal/lock/SharedWait.java" "holder() == entry" "holder() != 0"]]
+   [["client/internal/lock/SharedWait.java" "holder() == entry.id()" "holder() != 0"]]
 
    "a deposed leader's work is not interrupted"
    [["client/internal/recipe/Campaign.java" "lease.interruptOnLoss(Thread.currentThread());" ""]]

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Change;
+import io.balsa.client.DistributedLock;
 import io.balsa.client.ForbiddenException;
 import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
@@ -220,6 +221,43 @@ final class ManyHoldsTest {
             first.close();
             waits.forEach(CompletableFuture::join);
         }
+    }
+
+    /** The watch has no news in either case, so only a request can tell them apart. */
+    @Test
+    @Tag("extended")
+    void sharedWaitThatEndsReportsAHeldLockOrAnOutageTruly() throws Exception {
+        operator.lock("one").ttl(HOUR).acquire(LONG);
+        AtomicBoolean isDown = new AtomicBoolean();
+        try (HttpProxy proxy = new HttpProxy((request, link) -> {
+                    if (isDown.get()) {
+                        link.close();
+                    } else {
+                        link.forward(server.port, request);
+                    }
+                });
+                BalsaClient client = BalsaClient.builder()
+                        .endpoints(proxy.url())
+                        .discovery(false)
+                        .token(server.operatorToken)
+                        .build()) {
+            DistributedLock lock = client.lock("one").ttl(HOUR);
+            IntStream.range(0, 5).forEach(i -> {
+                var unused = lock.acquireAsync(HOUR);
+            });
+            eventually(() -> server.waiters() == 5);
+            assertThat(codeOf(lock.acquireAsync(Duration.ofSeconds(4)))).isEqualTo("lock_held");
+            eventually(() -> server.leases() == 6);
+
+            CompletableFuture<Held> wait = lock.acquireAsync(Duration.ofSeconds(8));
+            eventually(() -> server.leases() == 7);
+            isDown.set(true);
+            assertThat(codeOf(wait)).isEqualTo("deadline");
+        }
+    }
+
+    private static String codeOf(CompletableFuture<Held> wait) {
+        return ((NotAppliedException) wait.handle((held, failure) -> failure).join()).code();
     }
 
     @Test

@@ -260,7 +260,7 @@ public final class LockAcquisition {
         await(entry);
     }
 
-    /** Waits up to {@link #WAIT_MAX} until the entry holds the lock. */
+    /** Waits until the entry holds the lock, on a shared watch or with one long poll. */
     private void await(RenewingLease entry) {
         if (isFinished()) {
             return;
@@ -270,13 +270,13 @@ public final class LockAcquisition {
             failWithTimeout("lock_held", lastError);
             return;
         }
-        Duration wait = TimeLimit.min(left, WAIT_MAX);
         SharedWait shared = sharedWait(entry, left);
         if (shared != null && shared.isAvailable()) {
             isPollOutdated = () -> false;
-            follow(entry, shared.await(wait), wait, () -> {});
+            follow(entry, shared.await(left), left.plus(options.deadline()), () -> {});
             return;
         }
+        Duration wait = TimeLimit.min(left, WAIT_MAX);
         Call<Holder> call = LockCalls.await(lock.name(), entry.id(), wait, calls.pacer()::isBackingOff, options)
                 .onlyIn(entry.grantor());
         isPollOutdated = calls.isRouteOutdated();
@@ -296,7 +296,7 @@ public final class LockAcquisition {
         if (sharedWait == null
                 && left.compareTo(SHARED_WAIT_MIN) >= 0
                 && (calls.longPolls() >= POLLS_MAX || (hasOutlastedPoll && watches.isInUse()))) {
-            sharedWait = new SharedWait(watches, leases, lock.name(), entry.id());
+            sharedWait = new SharedWait(watches, calls, lock.name(), entry);
             if (isFinished()) {
                 endSharedWait();
             }

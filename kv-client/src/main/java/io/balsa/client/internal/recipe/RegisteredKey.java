@@ -3,7 +3,6 @@ package io.balsa.client.internal.recipe;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
-import io.balsa.client.NotAppliedException;
 import io.balsa.client.PreconditionFailedException;
 import io.balsa.client.PutResult;
 import io.balsa.client.internal.assembly.ClientParts;
@@ -65,7 +64,7 @@ public final class RegisteredKey {
         static final State ASSUMED_ABSENT = new State(-1, 0, 0, null);
     }
 
-    /** A write, which is repeated with its idempotency key until its outcome is known. */
+    /** A write, which is repeated with its idempotency key through an outage. */
     private record Write(Call<PutResult> call, ByteBuffer value, State before) {}
 
     private final Calls calls;
@@ -294,7 +293,7 @@ public final class RegisteredKey {
             return;
         }
         isUntested = true;
-        if (own != null && FailureCodes.isEntryLost(failure)) {
+        if (own != null && FailureCodes.code(failure).equals("lease_not_found")) {
             own.lose(String.valueOf(failure.getMessage()));
             pause = leases.limit(PAUSE);
             return;
@@ -309,7 +308,7 @@ public final class RegisteredKey {
                 wake();
             });
         } else {
-            write = failure instanceof NotAppliedException ? null : sent;
+            write = null; // Any next write is conditional on what the watch shows.
             backoff = leases.limit(PAUSE);
         }
     }

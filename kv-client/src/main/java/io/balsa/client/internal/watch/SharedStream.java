@@ -161,7 +161,11 @@ final class SharedStream implements WatchListener {
     public void disconnected(String reason) {
         synchronized (owner) {
             failure = reason;
-            phase = phase == Phase.LIVE ? Phase.DOWN : phase;
+            if (phase == Phase.STARTING) {
+                owner.markFailing(this); // Its own retries cause a backoff, which would otherwise excuse it.
+            } else if (phase == Phase.LIVE) {
+                phase = Phase.DOWN;
+            }
         }
     }
 

@@ -27,7 +27,7 @@ public final class SharedWatches extends Supervisor.Task {
     /** Half of what proxies commonly accept as a request line. */
     private static final int QUERY_CHARS_MAX = 4_000;
 
-    private static final long RETRY_DENIED_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long RETRY_DENIED_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final Watches watches;
     private final BackgroundLog log = new BackgroundLog();
@@ -42,6 +42,8 @@ public final class SharedWatches extends Supervisor.Task {
     private boolean hasWarned;
     /** Whether a stream has worked, so that a slow start means overload, which polling would only increase. */
     private boolean hasWorked;
+    /** Whether a stream has failed since the last one worked, other than by a denial. */
+    private boolean isSuspect;
 
     public SharedWatches(Watches watches) {
         this.watches = watches;
@@ -95,6 +97,7 @@ public final class SharedWatches extends Supervisor.Task {
 
     synchronized void streamWorks() {
         hasWorked = true;
+        isSuspect = false;
         openPending();
     }
 
@@ -148,8 +151,7 @@ public final class SharedWatches extends Supervisor.Task {
     private void open(List<Subscription.Topic> group) {
         // Its users need not wait to find out that it fails like the others.
         boolean isFailing =
-                streams.stream().anyMatch(other -> other.isFailing && other.phase != SharedStream.Phase.DENIED)
-                        || group.stream().anyMatch(topic -> topic.stream != null && topic.stream.isFailing);
+                isSuspect || group.stream().anyMatch(topic -> topic.stream != null && topic.stream.isFailing);
         SharedStream stream = new SharedStream(this, watches.endpoints.cluster(), watches.timer.nanoTime(), isFailing);
         Set<SharedStream> left = new HashSet<>();
         for (Subscription.Topic topic : group) {
@@ -192,7 +194,8 @@ public final class SharedWatches extends Supervisor.Task {
         }
     }
 
-    private void markFailing(SharedStream stream) {
+    synchronized void markFailing(SharedStream stream) {
+        isSuspect |= stream.phase != SharedStream.Phase.DENIED;
         List<Subscription> affected = stream.subscriptions();
         stream.isFailing = true;
         watches.run(() -> wake(affected));
@@ -220,11 +223,13 @@ public final class SharedWatches extends Supervisor.Task {
         for (SharedStream stream : streams) {
             failure = stream.isFailing && stream.failure != null ? stream.failure : failure;
         }
-        if (failure != null && !hasWarned) {
+        if (failure != null && !hasWarned && !watches.pacer.isBackingOff()) { // Others report an outage.
             String text = "the watch of this client's registrations and waits fails, so it polls instead: " + failure;
             watches.run(() -> log.warn(text, null));
+            hasWarned = true;
+        } else if (hasWarned && !isSuspect && streams.stream().noneMatch(stream -> stream.isFailing)) {
+            hasWarned = false;
         }
-        hasWarned = failure != null || (hasWarned && streams.stream().anyMatch(stream -> stream.isFailing));
     }
 
     private void check(SharedStream stream, long nowNanos) {

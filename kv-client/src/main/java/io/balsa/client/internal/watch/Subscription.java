@@ -57,12 +57,6 @@ public final class Subscription implements AutoCloseable {
         return seen == null || seen.cluster.isReplaced() ? null : seen.sighting;
     }
 
-    /** Returns whether a server is delivering the changes. */
-    public boolean isLive() {
-        SharedStream stream = topic.stream;
-        return stream != null && stream.phase == SharedStream.Phase.LIVE;
-    }
-
     /** Returns whether the watch fails although the servers respond, so that its user must ask them instead. */
     public boolean isFailing() {
         SharedStream stream = topic.stream;

@@ -14,7 +14,7 @@ public enum RoutePermission implements Route.Permission {
 
     // The handler must check these, with ClusterAuthorizer or the state machine, after it has parsed the request.
     OPERATE("the cluster permission 'operate'"),
-    WATCH("'watch' on every key, prefix and lock"),
+    WATCH("'watch' on every key and prefix, and 'watch' or 'lock' on every lock"),
 
     // The state machine checks these when it executes the command or query.
     READ("'read' on the key or on the entire range"),
