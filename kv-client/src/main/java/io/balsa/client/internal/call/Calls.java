@@ -58,7 +58,7 @@ public final class Calls {
     private final Callbacks callbacks;
     private final CallSlots slots;
     private final Set<Invocation<?>> inFlight = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger longPolls = new AtomicInteger();
+    private final Set<CompletableFuture<?>> longPolls = ConcurrentHashMap.newKeySet();
     private final AtomicInteger lockWaits = new AtomicInteger();
     private final RetryPacer pacer;
     private final Invocation.Shared shared;
@@ -217,19 +217,15 @@ public final class Calls {
         fenceRejected = listener;
     }
 
-    /** Returns the number of long polls in flight. */
-    public int longPolls() {
-        return longPolls.get();
+    /** Returns whether at least this many long polls are in flight. One whose callbacks are running has ended. */
+    public boolean hasLongPolls(int count) {
+        return longPolls.stream().filter(poll -> !poll.isDone()).limit(count).count() == count;
     }
 
     /** Notes that the client waits for a lock until this future completes. */
     public void countLockWait(CompletableFuture<?> wait) {
-        count(lockWaits, wait);
-    }
-
-    private static void count(AtomicInteger open, CompletableFuture<?> future) {
-        open.incrementAndGet();
-        var unused = future.whenComplete((result, failure) -> open.decrementAndGet());
+        lockWaits.incrementAndGet();
+        var unused = wait.whenComplete((result, failure) -> lockWaits.decrementAndGet());
     }
 
     /**
@@ -243,6 +239,7 @@ public final class Calls {
     }
 
     /** Starts a background call that waits for a lock, on a dedicated connection. */
+    @SuppressWarnings("CollectionUndefinedEquality") // Compared by identity.
     public <T> CompletableFuture<T> startLongPoll(Call<T> call) {
         Sender own = (endpoint, operation, cluster) -> new LongPoll(
                 () -> transport.stream(endpoint, operation.request().get().expecting(cluster)),
@@ -250,7 +247,8 @@ public final class Calls {
                 clock);
         ObservedCall observed = observers.callStarted(call.operation(), true);
         CompletableFuture<T> poll = begin(invocation(call, endpoints, own, observed), observed, null);
-        count(longPolls, poll);
+        longPolls.add(poll);
+        var unused = poll.whenComplete((result, failure) -> longPolls.remove(poll));
         return poll;
     }
 

@@ -295,7 +295,7 @@ public final class LockAcquisition {
     private @Nullable SharedWait sharedWait(RenewingLease entry, Duration left) {
         if (sharedWait == null
                 && left.compareTo(SHARED_WAIT_MIN) >= 0
-                && (calls.longPolls() >= POLLS_MAX || (hasOutlastedPoll && watches.isInUse()))) {
+                && (calls.hasLongPolls(POLLS_MAX) || (hasOutlastedPoll && watches.isInUse()))) {
             sharedWait = new SharedWait(watches, calls, lock.name(), entry);
             if (isFinished()) {
                 endSharedWait();
