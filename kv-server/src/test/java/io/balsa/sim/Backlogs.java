@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stops the leader from applying entries for up to two TTLs, as a huge delete would, and checks that a lease can be
@@ -101,7 +102,7 @@ final class Backlogs {
         });
     }
 
-    private static boolean renewsFirstLease(Outcome outcome) {
+    private static boolean renewsFirstLease(@Nullable Outcome outcome) {
         return outcome instanceof Outcome.Granted
                 || (outcome instanceof Outcome.Renewed renewed
                         && renewed.ttlMillis().get(0) > 0);
