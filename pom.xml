@@ -45,7 +45,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Where the sources are published, for the POMs of a release: mvn -Prelease -Dbalsa.home=https://… -->
     <balsa.home>https://balsa.invalid</balsa.home>
@@ -62,6 +62,7 @@
     <jackson.version>2.23.1</jackson.version>
     <!-- Must bundle LMDB 0.9; see docs/internals/dependencies.md. -->
     <lmdbjava.version>0.9.3</lmdbjava.version>
+    <asm.version>9.11.1</asm.version>
     <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <spring-boot.version>4.2.1</spring-boot.version>
@@ -70,13 +71,13 @@
     <protobuf.version>4.37.1</protobuf.version>
     <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
-    <java-diff-utils.version>4.16</java-diff-utils.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <!-- The first stable version: the published POMs require it, and Gradle would raise an application's to a later one. -->
     <jspecify.version>1.0.0</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <curator.version>5.9.0</curator.version>
 
     <junit.version>5.14.4</junit.version>
@@ -87,11 +88,12 @@
     <grpc.version>1.86.0</grpc.version>
     <jazzer.version>0.30.0</jazzer.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
-    <!-- The last one that runs on JDK 17. -->
-    <checkstyle.version>12.3.1</checkstyle.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
+    <!-- The checks of Error Prone that are stricter than the style of this code, which compares identities on purpose. -->
+    <balsa.uncheckedStyles>-Xep:AnnotateFormatMethod:OFF -Xep:AvoidValueSetter:OFF -Xep:ExposedPrivateType:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:PreferCharsetOverload:OFF -Xep:ReferenceEquality:OFF -Xep:UnnamedVariable:OFF</balsa.uncheckedStyles>
 
     <!-- lmdbjava reaches into java.nio; the server's manifest opens the same packages for `java -jar`. -->
     <balsa.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</balsa.opens>
@@ -212,6 +214,14 @@
         <artifactId>lmdbjava</artifactId>
         <version>${lmdbjava.version}</version>
       </dependency>
+      <!-- The build rewrites classes with the server's copy of ASM, and the version that jnr-ffi selects cannot read Java 25. -->
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-bom</artifactId>
+        <version>${asm.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-bom</artifactId>
@@ -280,12 +290,12 @@
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
-        <version>4.1.12.1</version>
+        <version>4.2.40</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.5</version>
+        <version>1.1.10.13</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -364,7 +374,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <groups>${balsa.tags}</groups>
             <runOrder>alphabetical</runOrder>
@@ -389,7 +399,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <forkedProcessTimeoutInSeconds>${balsa.jvmTimeoutSeconds}</forkedProcessTimeoutInSeconds>
@@ -412,7 +422,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -437,7 +447,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
           <configuration>
             <timeout>${balsa.jvmTimeoutSeconds}000</timeout>
           </configuration>
@@ -445,7 +455,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
           <executions>
             <!-- The installed POM does not name the parent, which users do not have, and has what Maven Central asks for. -->
             <execution>
@@ -469,7 +479,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -525,11 +535,11 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Balsa is built with JDK 17 or later.</message>
+                  <version>[25,)</version>
+                  <message>Balsa is built with JDK 25 or later.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -621,7 +631,7 @@
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/lint/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/lint/generated.* ${balsa.uncheckedStyles} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>

@@ -5,14 +5,8 @@ updates:
     schedule: { interval: weekly }
     # The version caps in docs/internals/dependencies.md.
     ignore:
-      - { dependency-name: 'com.google.errorprone:*', versions: ['(2.42.0,)'] }
       - { dependency-name: 'org.lmdbjava:*', versions: ['[0.10.0,)'] }
-      - { dependency-name: 'org.codehaus.mojo:exec-maven-plugin', versions: ['[3.7.0,)'] }
-      - { dependency-name: 'org.codehaus.mojo:flatten-maven-plugin', versions: ['[1.9.0,)'] }
-      - { dependency-name: 'org.apache.maven.plugins:maven-enforcer-plugin', versions: ['[3.8.0,)'] }
-      - { dependency-name: 'org.apache.maven.plugins:maven-source-plugin', versions: ['[3.5.0,)'] }
-      - { dependency-name: 'org.apache.maven.plugins:maven-surefire-plugin', versions: ['[3.7.0,)'] }
-      - { dependency-name: 'org.apache.maven.plugins:maven-failsafe-plugin', versions: ['[3.7.0,)'] }
+      - { dependency-name: 'org.junit*', versions: ['[6,)'] }
       - { dependency-name: 'org.jspecify:*' }
       - { dependency-name: 'org.springframework.boot:spring-boot-starter' }
       - { dependency-name: 'com.github.ulisesbocchio:*', versions: ['[4.0.0,4.0.4]'] }

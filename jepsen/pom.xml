@@ -14,7 +14,7 @@
     <dependency>
       <groupId>org.clojure</groupId>
       <artifactId>clojure</artifactId>
-      <version>1.12.7</version>
+      <version>1.12.8</version>
     </dependency>
     <dependency>
       <groupId>org.clojure</groupId>

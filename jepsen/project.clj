@@ -3,7 +3,7 @@
   :license {:name "Apache-2.0"}
   ;; Stay on Jepsen 0.3.11. In 0.3.12 and later, the kill fault finds no process to kill, so a test would pass without any
   ;; fault having been injected.
-  :dependencies [[org.clojure/clojure "1.12.7"]
+  :dependencies [[org.clojure/clojure "1.12.8"]
                  [org.clojure/data.json "2.5.2"]
                  [io.etcd/jetcd-core "0.8.7"]
                  [jepsen "0.3.11"]]

@@ -270,7 +270,7 @@
         <!-- Programs that were compiled with a released client run with this one, and compile with it. -->
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <version>0.27.0</version>
+        <version>1.1.0</version>
         <configuration>
           <newVersion>
             <file>

@@ -16,8 +16,8 @@ Usage: .ci/run                 run the default set, and stop at the first failur
        .ci/run --long STEP...  run their long forms, with a new seed and limits on timing; the results do not count
        .ci/run --list          list the default, release and manual steps
 
-Needs Debian, JDK 17, Maven, git and micromamba. As root, each step installs the packages that it needs. JDK25 is the home
-directory of JDK 25, and CI_SEED replaces the seed. CI_OMIT lists steps that this machine cannot run, separated by spaces.
+Needs Debian, JDK 25, Maven 3.10, Node.js 26, git and micromamba. As root, each step installs the other packages that it needs.
+CI_SEED replaces the seed. CI_OMIT lists steps that this machine cannot run, separated by spaces.
 Logs and results are kept in target/ci.
 
 Exit codes: 0 passed; 1 a step failed, or skipped a check that is not in .ci/allowed-skips; 2 invalid arguments

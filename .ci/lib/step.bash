@@ -8,7 +8,6 @@ source .ci/lib/fail.bash
 : "${CI_RESULTS:?start steps with .ci/run STEP}"
 STEP=${0##*/}
 JAR=kv-server/target/kv-server.jar
-JDK25=${JDK25:-/usr/lib/jvm/temurin-25-jdk-amd64}
 PATH=$PATH:/usr/sbin:/sbin
 
 # For short-lived JVMs, in which the optimizing compiler costs more CPU time than it saves.
@@ -84,7 +83,6 @@ need_test_tools() {
   need curl
   need openssl
   need strace
-  need node nodejs
   need_python json python3
   need cc build-essential
 }
@@ -100,8 +98,6 @@ need_fault_tools() {
 
 need_dashboard_tools() {
   local installed=kv-server/ui/node_modules/.package-lock.json
-  need node nodejs
-  need npm
   if [[ kv-server/ui/package-lock.json -nt $installed ]]; then
     retry npm --prefix kv-server/ui ci --ignore-scripts --no-audit --no-fund --loglevel=error || fail "npm ci"
     touch "$installed"
@@ -130,13 +126,6 @@ need_harness() {
   need_fault_tools
   need cc build-essential
   need_build
-}
-
-# Reports a skip and returns 1 if JDK 25 is missing.
-have_jdk25() {
-  [[ ! -x $JDK25/bin/java ]] || return 0
-  skip "JDK 25: not installed in $JDK25"
-  return 1
 }
 
 # isolated COMMAND...: as root, runs the command in a new network namespace.

@@ -26,7 +26,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 210 # The release set has a budget of 150 minutes, without downloads.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The steps mount loop devices and create network namespaces. Podman's store in /tmp must not be on overlayfs.
       options: --privileged --init --volume /dev:/dev --volume /tmp
     steps:
@@ -38,27 +38,23 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - id: jdk25
-        uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: '25' }
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: '17' }
+        with: { distribution: temurin, java-version: '25' }
       # Not the cache of setup-java, which looks below HOME. In a container, that is not Maven's home directory.
       - uses: actions/cache@v5
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
-      - run: |
-          apt-get update && apt-get install -y --no-install-recommends maven
-          git config --global --add safe.directory "$PWD"
+      - uses: stCarolas/setup-maven@v5
+        with: { maven-version: 3.10.3 }
+      - run: git config --global --add safe.directory "$PWD"
       - name: .ci/run ${{ inputs.arguments }}
         run: |
           # shellcheck disable=SC2086 # The arguments are separate words.
           .ci/run $ARGUMENTS
         env:
           ARGUMENTS: ${{ inputs.arguments }}
-          JDK25: ${{ steps.jdk25.outputs.path }}
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
@@ -85,7 +81,9 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-java@v5
-        with: { distribution: temurin, java-version: '17', cache: maven }
+        with: { distribution: temurin, java-version: '25', cache: maven }
+      - uses: stCarolas/setup-maven@v5
+        with: { maven-version: 3.10.3 }
       - run: mvn -B -DskipTests -pl kv-server/junit -am install
       - run: .ci/e2e/platforms/scenario
       - if: runner.os == 'Windows'

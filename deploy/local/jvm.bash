@@ -3,7 +3,7 @@
 # the directory of the class archives (default: the jar's directory).
 # shellcheck disable=SC2034 # used by the scripts that source this file
 
-JAVA_MIN=17
+JAVA_MIN=25
 JAVA=
 JAVA_BUILD=
 JAVA_MAJOR=
@@ -87,10 +87,8 @@ SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirect
 -XX:TargetSurvivorRatio=85 $COLLECTOR -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
 -XX:Tier4BackEdgeThreshold=160000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500}
 
-# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system. The flag exists since JDK
-# 17.0.9 and 21.0.1; IgnoreUnrecognizedVMOptions lets older updates start anyway. Up to 17.0.11 and 21.0.2, the flag is
-# experimental and must be unlocked first.
-TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=2000)
+# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system.
+TRIM_NATIVE_HEAP=-XX:TrimNativeHeapInterval=2000
 
 # The flags for creating and using an AOT cache:
 # - The cache excludes machine code. A container image may be built on one CPU and run on another, where that code could
@@ -116,7 +114,7 @@ server_flags() {
     [[ -z ${BALSA_JAVA_OPTS:-} ]] || die 2 "BALSA_JAVA_OPTS replaces all JVM flags: put -Xmx there, and unset BALSA_HEAP"
   fi
   read -ra FLAGS <<<"${SERVER_JVM_OPTS//$'\n'/ }"
-  [[ -n ${BALSA_JAVA_OPTS:-} ]] || FLAGS+=("${TRIM_NATIVE_HEAP[@]}")
+  [[ -n ${BALSA_JAVA_OPTS:-} ]] || FLAGS+=("$TRIM_NATIVE_HEAP")
   common_flags server
 }
 
@@ -157,8 +155,7 @@ launch_code() {
 common_flags() {
   local archive cache
   archive=$(class_archive "$1")
-  # Java 24 and later warn about lmdbjava's use of sun.misc.Unsafe. Older JVMs may not know this flag.
-  ((JAVA_MAJOR < 24)) || FLAGS+=(--sun-misc-unsafe-memory-access=allow)
+  FLAGS+=(--sun-misc-unsafe-memory-access=allow) # Otherwise, the JVM warns about lmdbjava.
   if [[ $1 == server ]] && cache=$(aot_cache) && [[ -s $cache && -r $cache ]]; then
     FLAGS+=("-XX:AOTCache=$cache" "${AOT_OPTS[@]}")
   elif [[ -f $archive ]]; then

@@ -34,7 +34,7 @@ public final class Manual {
             Balsa is a Raft-replicated key-value store for leader election, locks and configuration. It is a pre-release, and has never
             run in production.
 
-            You need Java 17 or later, on a [supported platform](docs/operating/requirements.md#platforms). In this directory:
+            You need Java 25 or later, on a [supported platform](docs/operating/requirements.md#platforms). In this directory:
 
             ```
             bin/balsa server --id n1 --data-dir ../data   # a single server on port 8081, until Ctrl-C

@@ -38,7 +38,7 @@
         <!-- Records the commit for the version option. A build outside a git repository has none. -->
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.2.0</version>
+        <version>10.1.1</version>
         <executions>
           <execution>
             <id>commit</id>

@@ -133,7 +133,7 @@
         <!-- Programs that were compiled against a released embedded API still compile and run. -->
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <version>0.27.0</version>
+        <version>1.1.0</version>
         <configuration>
           <newVersion>
             <file>

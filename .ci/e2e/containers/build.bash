@@ -40,7 +40,7 @@ build_base_images() {
   container=$(buildah from localhost/system)
   root=$(buildah mount "$container")
   mkdir "$root/opt/jdk"
-  tar -C "$jdk" --dereference --ignore-failed-read --warning=none --exclude='*.jsa' --exclude=src.zip -c bin conf jmods lib release |
+  tar -C "$jdk" --dereference --ignore-failed-read --warning=none --exclude='*.jsa' --exclude=src.zip -c bin conf legal lib release |
     tar -C "$root/opt/jdk" -x
   buildah config --env PATH=/opt/jdk/bin:/usr/bin:/bin "$container"
   buildah commit --quiet --rm "$container" localhost/jdk

@@ -6,13 +6,14 @@ install_qemu() {
   local root=$1/root link
   rm -rf "$1"
   retry unpack_debian "$root" bookworm amd64 qemu-user-static
-  retry unpack_debian "$root" bookworm arm64 openjdk-17-jre-headless libc6 libstdc++6 libgcc-s1 zlib1g
+  retry unpack_debian "$root" trixie arm64 openjdk-25-jre-headless libc6 libstdc++6 libgcc-s1 zlib1g
+  ln -s usr/lib "$root/lib"
   find "$root" -lname '/*' | while read -r link; do ln -sfn "$root$(readlink "$link")" "$link"; done
   # Without binfmt, the JVM cannot start its spawn helper. The default CPU emulates pointer authentication, which is slow.
   cat >"$1/java" <<END
 #!/bin/sh
 exec "$root/usr/bin/qemu-aarch64-static" -U LD_LIBRARY_PATH -cpu neoverse-n1 -L "$root" \\
-  "$root/usr/lib/jvm/java-17-openjdk-arm64/bin/java" -Djdk.lang.Process.launchMechanism=FORK "\$@"
+  "$root/usr/lib/jvm/java-25-openjdk-arm64/bin/java" -Djdk.lang.Process.launchMechanism=FORK "\$@"
 END
   chmod +x "$1/java"
 }
@@ -21,7 +22,7 @@ END
 install_wine() {
   local root=$1/root system=$1/prefix/drive_c/windows/system32
   rm -rf "$1"
-  conda_install "$1/jdk" --platform win-64 --no-deps openjdk=17
+  conda_install "$1/jdk" --platform win-64 --no-deps openjdk=25
   retry unpack_debian "$root" bookworm amd64 wine64 libwine libz-mingw-w64 libunwind8
   ln -sf wineserver64 "$root/usr/lib/wine/wineserver"
   mkdir -p "$system"

@@ -13,7 +13,7 @@
   <artifactId>meter</artifactId>
   <version>1</version>
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
     <balsa.version>0.10.0-SNAPSHOT</balsa.version>
   </properties>
   <dependencies>

@@ -62,7 +62,7 @@ function relay(source, target, isHeld) {
  */
 async function startRelay(to) {
   const port = await listen(createServer((caller) => {
-    caller.on('error', () => caller.destroy()).once('data', (hello) => {
+    caller.on('error', () => caller.destroy()).once('data', (/** @type {Buffer} */ hello) => {
       // The sender follows the magic and one string; see Hello.java.
       const at = hello.indexOf('BALS') + 4;
       const from = `n${hello.readInt32BE(at + 2 + hello.readUInt16BE(at))}`;

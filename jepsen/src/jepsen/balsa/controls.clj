@@ -134,7 +134,7 @@
         complaints (ByteArrayOutputStream.)]
     (.mkdirs classes)
     (when-not (zero? (.run (ToolProvider/getSystemJavaCompiler) nil complaints complaints
-                           (into-array String (concat ["--release" "17" "-proc:none" "-nowarn" "-cp" jar
+                           (into-array String (concat ["--release" "25" "-proc:none" "-nowarn" "-cp" jar
                                                        "-d" (str classes)]
                                                       files))))
       (throw (ex-info (str "'" bug "' does not compile:\n" complaints) {})))

@@ -230,7 +230,7 @@ final class LeaderElectionTest {
             new CompletableFuture<>()
                     .completeOnTimeout("", 300, TimeUnit.MILLISECONDS)
                     .join();
-            boolean isFromTask = line.getLongThreadID() == task.join().getId()
+            boolean isFromTask = line.getLongThreadID() == task.join().threadId()
                     && Thread.currentThread().getName().equals(task.join().getName());
             events.add(line.getThrown().getMessage() + (isFromTask ? " from the task" : ""));
             return false;

@@ -2,7 +2,6 @@ package io.balsa;
 
 import io.balsa.base.arguments.Arguments;
 import io.balsa.base.logging.Logging;
-import io.balsa.base.platform.ChildProcesses;
 import io.balsa.cli.Balsa;
 import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.cli.launch.FastStartup;
@@ -71,7 +70,8 @@ public final class Main {
             return serve(Arrays.copyOfRange(args, 1, args.length));
         }
         Logging.forClientCommand();
-        ChildProcesses.avoidSpawnHelper();
+        // The default uses the JDK's jspawnhelper, which rejects a running JVM once Java is updated.
+        System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
         System.setOut(StandardOutput.ofProcess());
         return FastStartup.prepare(args, () -> Balsa.commandLine(LOCAL_COMMANDS, args))
                 .execute(args);

@@ -350,13 +350,13 @@ final class ClusterScriptTest {
                 NO_JAVA,
                 "JAVA_HOME is /none, but there is no bin/java in it",
                 cluster(Map.of("JAVA_HOME", "/none"), "up"));
-        says(NO_JAVA, "no java found: install JDK 17 or later", cluster(Map.of("JAVA_HOME", ""), "up"));
+        says(NO_JAVA, "no java found: install JDK 25 or later", cluster(Map.of("JAVA_HOME", ""), "up"));
         Path old = Files.createDirectories(root.resolve("old/bin")).resolve("java");
         Files.writeString(old, "#!/bin/sh\necho 'openjdk version \"1.8.0_402\"' >&2\n");
         assertThat(old.toFile().setExecutable(true)).isTrue();
         says(
                 NO_JAVA,
-                "is Java 1.8.0_402; Balsa needs 17 or later",
+                "is Java 1.8.0_402; Balsa needs 25 or later",
                 cluster(Map.of("JAVA_HOME", root.resolve("old").toString()), "up"));
         Files.delete(root.resolve("kv-server/target/kv-server.jar"));
         says(BUILD, "is missing and Maven (mvn) is not installed", up());

@@ -2,7 +2,6 @@ package io.balsa.embedded;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.security.PrivilegedAction;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,19 +14,6 @@ final class IsolatedServer {
     }
 
     static IsolatedServer start(String id, long memoryBytes, List<String> arguments) {
-        return withoutCallers(() -> load(id, memoryBytes, arguments));
-    }
-
-    /**
-     * Runs an action that starts threads, some of which never exit. Before JDK 24, a thread retains the class loaders
-     * of all callers that led to its creation, up to the nearest privileged action.
-     */
-    @SuppressWarnings("removal")
-    private static <T> T withoutCallers(PrivilegedAction<T> action) {
-        return Runtime.version().feature() < 24 ? java.security.AccessController.doPrivileged(action) : action.run();
-    }
-
-    private static IsolatedServer load(String id, long memoryBytes, List<String> arguments) {
         JvmRequirements.checkModules(id);
         Thread thread = Thread.currentThread();
         ClassLoader application = thread.getContextClassLoader();
@@ -79,7 +65,7 @@ final class IsolatedServer {
     }
 
     void close() {
-        var unused = withoutCallers(() -> call("close"));
+        call("close");
     }
 
     void kill() {

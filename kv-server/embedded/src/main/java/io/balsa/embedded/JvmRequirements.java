@@ -33,7 +33,7 @@ final class JvmRequirements {
             }
             if (cause instanceof UnsatisfiedLinkError) {
                 return new NodeFailedException(
-                        id + " cannot start: a native library cannot be loaded. On JDK 24 or later, set the JVM option"
+                        id + " cannot start: a native library cannot be loaded. Set the JVM option"
                                 + " --enable-native-access=ALL-UNNAMED. If the data directory is mounted noexec, set"
                                 + " -Dlmdbjava.extract.dir and -Djffi.extract.dir to a directory that is not",
                         cause);

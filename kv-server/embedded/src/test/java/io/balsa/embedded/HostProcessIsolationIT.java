@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -51,12 +50,10 @@ final class HostProcessIsolationIT {
 
     @Test
     void anErrorNamesTheMissingJvmOption(@TempDir Path directory) throws Exception {
-        Map<String, String> remedies =
-                new HashMap<>(Map.of("--limit-modules=java.se,jdk.management", "--add-modules=jdk.unsupported"));
-        if (Runtime.version().feature() >= 24) {
-            remedies.put("--sun-misc-unsafe-memory-access=deny", "--sun-misc-unsafe-memory-access=allow");
-            remedies.put("--illegal-native-access=deny", "--enable-native-access=ALL-UNNAMED");
-        }
+        Map<String, String> remedies = Map.of(
+                "--limit-modules=java.se,jdk.management", "--add-modules=jdk.unsupported",
+                "--sun-misc-unsafe-memory-access=deny", "--sun-misc-unsafe-memory-access=allow",
+                "--illegal-native-access=deny", "--enable-native-access=ALL-UNNAMED");
         for (Map.Entry<String, String> remedy : remedies.entrySet()) {
             List<String> command = guest(directory, "refused", remedy.getValue());
             command.add(1, remedy.getKey());

@@ -2,11 +2,8 @@ package io.balsa.base.platform;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -50,21 +47,5 @@ public final class NativeLibraries {
         if (System.getProperty(property) == null) {
             System.setProperty(property, value);
         }
-    }
-
-    /**
-     * Returns the name under which LMDB finds {@code path}. On Windows, LMDB expects UTF-8, but its binding encodes names
-     * in the default charset, which JDK 17 takes from the ANSI code page.
-     */
-    public static File nameOf(Path path) throws IOException {
-        if (!Platform.CURRENT.hasWideNames()) {
-            return path.toFile();
-        }
-        byte[] wanted = path.toAbsolutePath().toString().getBytes(StandardCharsets.UTF_8);
-        String name = new String(wanted, Charset.defaultCharset());
-        if (!Arrays.equals(name.getBytes(Charset.defaultCharset()), wanted)) {
-            throw new IOException("this name needs the JVM option -Dfile.encoding=UTF-8");
-        }
-        return new File(name);
     }
 }

@@ -1,7 +1,6 @@
 package io.balsa.storage.lmdb;
 
 import io.balsa.base.platform.DirectoryEntries;
-import io.balsa.base.platform.NativeLibraries;
 import io.balsa.base.platform.Platform;
 import io.balsa.node.StorageException;
 import io.balsa.storage.datadir.UnreadableFileException;
@@ -49,7 +48,7 @@ public final class Environments {
             throw new StorageException(directory + ": creating the files failed: the disk is full. Free some space.");
         }
         checkMapFits(directory, mapBytes);
-        File name = nativeName(directory);
+        File name = directory.toFile();
         long size = mapBytes;
         while (true) {
             try {
@@ -100,14 +99,6 @@ public final class Environments {
             throw new StorageException(
                     directory + ": the disk is too full for a map of " + (mapBytes >> 20)
                             + " MiB, which Windows allocates in advance. Free some space, or lower --log-map-gb and --state-map-gb.");
-        }
-    }
-
-    private static File nativeName(Path directory) {
-        try {
-            return NativeLibraries.nameOf(directory);
-        } catch (IOException failure) {
-            throw new StorageException(directory + " cannot be opened: " + failure.getMessage(), failure);
         }
     }
 

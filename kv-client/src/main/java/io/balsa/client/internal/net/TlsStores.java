@@ -21,7 +21,7 @@ public record TlsStores(
         @Nullable TrustManagerFactory authorities, @Nullable KeyManagerFactory keys) implements TlsSource {
     public static final TlsStores NONE = new TlsStores(null, null);
 
-    /** Avoids the generated {@code equals}, whose class JDK 17 caches, which keeps the class loader alive. */
+    /** Avoids the generated {@code equals}, whose class the JDK may cache, which keeps the class loader alive. */
     public boolean isEmpty() {
         return authorities == null && keys == null;
     }

@@ -44,7 +44,7 @@ final class Keytool implements AutoCloseable {
     Keytool() throws IOException {
         if (!Files.isExecutable(program)) {
             throw new IOException("this command requires the JDK's keytool, which was not found at " + program
-                    + "; run the command on any machine with a full JDK 17 or later, and copy the files");
+                    + "; run the command on any machine with a full JDK 25 or later, and copy the files");
         }
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);

@@ -6,14 +6,10 @@ import io.balsa.report.health.OpenFileLimit;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Set;
 
 /** Checks the memory, processors, open file limit and JDK available to a server. */
 final class HostCheck {
     private static final long MEMORY_MIN = 768L << 20;
-
-    private static final int LTS_INTERVAL = 4; // Every fourth Java release from 17 on has long-term support.
-    private static final int OLDEST_LTS = 17;
 
     private final ControlGroup group;
     private final String process;
@@ -79,25 +75,12 @@ final class HostCheck {
 
     static void java(Runtime.Version version, Diagnosis diagnosis) {
         diagnosis.fact("java", version.toString());
-        int feature = version.feature();
-        if (Set.of("22", "22.0.1").contains(version.toString().replaceFirst("[-+].*", ""))) {
-            diagnosis.finding(
-                    "bad-java",
-                    "Java " + version,
-                    "the G1 garbage collector in this version can crash the process (JDK-8329528)",
-                    "Install the latest update of Java 25, 21 or 17.");
-        } else if (version.pre().isPresent()) {
+        if (version.pre().isPresent()) {
             diagnosis.finding(
                     "bad-java",
                     "Java " + version,
                     "this is a pre-release build",
-                    "Install the latest update of Java 25, 21 or 17.");
-        } else if (feature < OLDEST_LTS || (feature < 25 && (feature - OLDEST_LTS) % LTS_INTERVAL != 0)) {
-            diagnosis.finding(
-                    "old-java",
-                    "Java " + version,
-                    "this release no longer receives updates",
-                    "Install the latest update of Java 25, 21 or 17.");
+                    "Install the latest update of Java 25.");
         }
     }
 }

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,7 +77,6 @@ final class CertCommandTest {
     }
 
     @Test
-    @EnabledForJreRange(minVersion = 25, disabledReason = "JDK 17 does not report malformed names")
     void renewalRejectsMalformedNames() throws IOException {
         // Its only alternative name is an IP address of three bytes.
         String malformed = """

@@ -100,13 +100,11 @@ class LocalChecksTest {
     @Test
     void reportsLowMemoryAndUnsupportedJavaVersions() {
         HostCheck.memory(256L << 20, diagnosis);
-        HostCheck.java(Runtime.Version.parse("22.0.1+8"), diagnosis);
         HostCheck.java(Runtime.Version.parse("26-ea+3"), diagnosis);
-        HostCheck.java(Runtime.Version.parse("19.0.2"), diagnosis);
-        assertThat(names()).containsExactly("little-memory", "bad-java", "bad-java", "old-java");
+        assertThat(names()).containsExactly("little-memory", "bad-java");
         diagnosis.findings().clear();
         HostCheck.memory(2L << 30, diagnosis);
-        for (String good : List.of("17", "17.0.15+6-Debian-1deb12u1", "21.0.5", "25", "26.0.1")) {
+        for (String good : List.of("25", "25.0.3+9-LTS", "26.0.1")) {
             HostCheck.java(Runtime.Version.parse(good), diagnosis);
         }
         assertThat(names()).isEmpty();

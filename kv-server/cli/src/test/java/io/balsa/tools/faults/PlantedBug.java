@@ -117,7 +117,7 @@ public enum PlantedBug {
             units.add(new Source(patch.file(), source.replace(patch.snippet(), patch.replacement())));
         }
         List<String> options = List.of(
-                "--release", "17", "-proc:none", "-nowarn", "-classpath", classPath, "-d", directory.toString());
+                "--release", "25", "-proc:none", "-nowarn", "-classpath", classPath, "-d", directory.toString());
         StringWriter diagnostics = new StringWriter();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             if (!compiler.getTask(diagnostics, files, null, options, null, units)
