@@ -13,7 +13,7 @@ final class LoopAllocation {
 
     LoopAllocation(List<Executor> loops) {
         loops.forEach(
-                loop -> loop.execute(() -> threadIds.add(Thread.currentThread().getId())));
+                loop -> loop.execute(() -> threadIds.add(Thread.currentThread().threadId())));
     }
 
     /** Returns the total so far, or 0 if the JVM does not measure it. */

@@ -9,10 +9,10 @@ import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of a running etcd at one revision, in a temporary file, and their leases. Call {@link #read} first. */
@@ -87,7 +87,7 @@ final class EtcdSnapshot implements Closeable {
     }
 
     private static @Nullable String excess(long seconds, LeaseSize size) {
-        long secondsMax = TimeUnit.MILLISECONDS.toSeconds(LeaseCommand.TTL_MILLIS_MAX);
+        long secondsMax = Duration.ofMillis(LeaseCommand.TTL_MILLIS_MAX).toSeconds();
         if (seconds > secondsMax) {
             return "the TTL is " + seconds + " seconds, and the limit is " + secondsMax;
         }
