@@ -230,7 +230,7 @@ final class SupervisorTest {
                 set -e
                 mkdir -p bin lib jdk/bin
                 cp '%1$s/package/balsa' bin; cp '%1$s/local/jvm.bash' lib
-                echo 'JAVA_VERSION="17"' >jdk/release
+                echo 'JAVA_VERSION="25"' >jdk/release
                 cat >jdk/bin/java <<'END'
                 #!/bin/bash
                 while [[ $1 != -jar ]]; do [[ $1 != -D* ]] || flags+=("$1"); shift; done

@@ -166,9 +166,9 @@ public final class Campaign extends Supervisor.Task {
             acquisition = next.result();
             var unused = next.result().whenComplete((won, failure) -> advance());
         } else if (joined != null && joined.isCompletedExceptionally()) {
-            rejected(joined.handle((won, failure) -> failure).join());
+            rejected(joined.handle((_, failure) -> failure).resultNow());
         } else if (joined != null && joined.isDone()) {
-            startTerm((HeldLock) joined.join());
+            startTerm((HeldLock) joined.resultNow());
         }
     }
 

@@ -148,7 +148,7 @@ class KeyContractTest {
     void unknownParameterIsRejectedAndValidOnesAreListed() {
         assertThat(server.put("/v1/kv/a?expires=30s", "x").json().path("detail").asText())
                 .contains("unknown parameter 'expires'")
-                .contains("supported parameters: forward, key, lease, prev, timeout, ttl");
+                .contains("supported parameters: forward, keepLease, key, lease, prev, timeout, ttl");
         assertThat(server.get("/v1/kv/a", "If-Fence", "lock=7")
                         .json()
                         .path("detail")
