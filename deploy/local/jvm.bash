@@ -61,6 +61,14 @@ find_java() {
   JAVA_MAJOR=${version%%[.-]*}
   # Up to Java 8, the version began with "1.", so JAVA_MAJOR is 1 and the minimum version check fails as it should.
   [[ $JAVA_MAJOR =~ ^[0-9]+$ ]] || die $EXIT_NO_JAVA "cannot determine the version of $JAVA"
+  # The Debian package installs a newer Java, but another program may need the older one to stay the default.
+  if ((JAVA_MAJOR < JAVA_MIN)) && [[ -z ${JAVA_HOME:-} ]]; then
+    for target in /usr/lib/jvm/*-"$JAVA_MIN"-*; do
+      [[ -x $target/bin/java ]] || continue
+      JAVA_HOME=$target find_java
+      return
+    done
+  fi
   ((JAVA_MAJOR >= JAVA_MIN)) || die $EXIT_NO_JAVA "$JAVA is Java $version; Balsa needs $JAVA_MIN or later"
   JAVA_VERSION=$version
 }

@@ -47,7 +47,7 @@
 (defrecord Balsa [server-args]
   db/DB
   (setup! [this {:keys [jar urls] :as test} node]
-    (debian/install [:default-jre-headless])
+    (debian/install [:openjdk-25-jre-headless])
     (c/su (c/exec :mkdir :-p directory))
     (c/upload jar (str directory "/kv-server.jar"))
     (db/start! this test node)

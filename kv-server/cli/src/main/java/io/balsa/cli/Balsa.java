@@ -66,18 +66,11 @@ public final class Balsa implements StandardStreams {
         return System.getenv().getOrDefault("CI", "").matches("(?i)|false|0") && hasConsole();
     }
 
-    /**
-     * Returns whether the standard streams are a terminal. Java 22 to 24 have a console even if they are redirected.
-     */
+    /** Returns whether the standard streams are a terminal. */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean hasConsole() {
         Console console = System.console();
-        try {
-            return console != null
-                    && (Boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException beforeJava22) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     /** Creates a command line that uses the standard streams of this process. The result is not thread-safe. */
