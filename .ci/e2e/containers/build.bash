@@ -40,8 +40,8 @@ build_base_images() {
   container=$(buildah from localhost/system)
   root=$(buildah mount "$container")
   mkdir "$root/opt/jdk"
-  tar -C "$jdk" --dereference --ignore-failed-read --warning=none --exclude='*.jsa' --exclude=src.zip -c bin conf legal lib release |
-    tar -C "$root/opt/jdk" -x
+  # Without jmods, jlink copies from the JDK itself, and checks that it is complete.
+  tar -C "$jdk" --dereference --ignore-failed-read --warning=none --exclude=src.zip -c . | tar -C "$root/opt/jdk" -x
   buildah config --env PATH=/opt/jdk/bin:/usr/bin:/bin "$container"
   buildah commit --quiet --rm "$container" localhost/jdk
 } >/dev/null

@@ -18,7 +18,7 @@
   renewals share batches."
   [^BalsaClient client]
   (let [hour (Duration/ofHours 1)
-        lock (.ttl (.lock client (str "busy/" (random-uuid))) hour)]
+        lock (.ttl (.lock client (str "unrelated/" (random-uuid))) hour)]
     (dotimes [_ 5]
       (.acquireAsync lock hour))))
 

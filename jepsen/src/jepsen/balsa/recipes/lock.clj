@@ -1,6 +1,7 @@
 (ns jepsen.balsa.recipes.lock
   "The workloads for the Java client's DistributedLock and LeaderElection. The :key of an acquisition is its fencing token."
-  (:require [jepsen.balsa.kv :as kv]
+  (:require [clojure.string :as str]
+            [jepsen.balsa.kv :as kv]
             [jepsen.balsa.recipes.exclusion :as exclusion]
             [jepsen.balsa.recipes.holding :as holding]))
 
@@ -8,9 +9,11 @@
 
 (defn holders
   "Returns the fencing tokens of all held locks. An empty result also shows that no waiter remains, because a lock without a
-  holder has no waiters."
+  holder has no waiters. Omits the locks that only keep the clients busy, which are listed last."
   [server]
-  (mapv :fence (:items (kv/request! server "GET" (str "/v1/locks?timeout=" kv/*timeout-ms* "ms") {}))))
+  (->> (:items (kv/request! server "GET" (str "/v1/locks?timeout=" kv/*timeout-ms* "ms") {}))
+       (remove #(str/starts-with? (:name %) "unrelated/"))
+       (mapv :fence)))
 
 (defn- decreases
   "Returns each pair [a b] of adjacent elements for which (token b) is less than (token a)."
