@@ -95,8 +95,9 @@ SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirect
 -XX:TargetSurvivorRatio=85 $COLLECTOR -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
 -XX:Tier4BackEdgeThreshold=160000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500}
 
-# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system.
-TRIM_NATIVE_HEAP=-XX:TrimNativeHeapInterval=2000
+# Every two seconds, returns native memory freed by the compilers and LMDB to the operating system. The first two flags let a
+# server start even if JAVA_TOOL_OPTIONS has options that are meant for another program's JVM.
+TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=2000)
 
 # The flags for creating and using an AOT cache:
 # - The cache excludes machine code. A container image may be built on one CPU and run on another, where that code could
@@ -122,7 +123,7 @@ server_flags() {
     [[ -z ${BALSA_JAVA_OPTS:-} ]] || die 2 "BALSA_JAVA_OPTS replaces all JVM flags: put -Xmx there, and unset BALSA_HEAP"
   fi
   read -ra FLAGS <<<"${SERVER_JVM_OPTS//$'\n'/ }"
-  [[ -n ${BALSA_JAVA_OPTS:-} ]] || FLAGS+=("$TRIM_NATIVE_HEAP")
+  [[ -n ${BALSA_JAVA_OPTS:-} ]] || FLAGS+=("${TRIM_NATIVE_HEAP[@]}")
   common_flags server
 }
 
