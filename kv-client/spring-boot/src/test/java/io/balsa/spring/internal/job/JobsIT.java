@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
@@ -318,6 +319,9 @@ class JobsIT {
         try (Instance instance = start(List.of(), clock.scheduler(), job)) {
             long fence = instance.nextEvent(LeadershipGainedEvent.class).fence();
             eventually(() -> !record("daily").isEmpty());
+            // A successor keeps the instance from being elected again, which would rightly claim the missed run.
+            CompletableFuture<Held> successor = cluster.client().lock(election).acquireAsync(Duration.ofMinutes(1));
+            eventually(() -> !cluster.client().lock(election).info().orElseThrow().queue().isEmpty());
             var unused = cluster.client().endLease(fence); // The leader notices this only at its next renewal.
             clock.set("02T00:00");
             Job counters = instance.context
@@ -327,6 +331,8 @@ class JobsIT {
             eventually(() -> counters.skips(Job.Skip.CLAIM_FAILED).sum() > 0 || !job.runs.isEmpty());
             assertThat(job.runs).isEmpty();
             assertThat(record("daily")).doesNotContain("scheduled");
+            instance.beginClose().get();
+            successor.get().close();
         }
     }
 
