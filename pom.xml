@@ -59,7 +59,7 @@
     <!-- The newest one whose native transport resolves, too. -->
     <netty.version>4.2.22.Final</netty.version>
     <vertx.version>5.2.5</vertx.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <!-- Must bundle LMDB 0.9; see docs/internals/dependencies.md. -->
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <asm.version>9.11.1</asm.version>
@@ -84,7 +84,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
-    <json-schema-validator.version>1.5.9</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <grpc.version>1.86.0</grpc.version>
     <jazzer.version>0.30.0</jazzer.version>
 
@@ -136,7 +136,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>

@@ -25,7 +25,7 @@
       <artifactId>netty-codec-http</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
   </dependencies>
@@ -151,7 +151,7 @@
               <artifactSet>
                 <includes>
                   <include>io.netty</include>
-                  <include>com.fasterxml.jackson.core</include>
+                  <include>tools.jackson.core</include>
                 </includes>
               </artifactSet>
               <relocations>
@@ -160,8 +160,8 @@
                   <shadedPattern>${shaded}.io.netty</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>com.fasterxml.jackson</pattern>
-                  <shadedPattern>${shaded}.com.fasterxml.jackson</shadedPattern>
+                  <pattern>tools.jackson</pattern>
+                  <shadedPattern>${shaded}.tools.jackson</shadedPattern>
                 </relocation>
                 <!-- Hides the flight recorder from Netty, whose listener would keep the class loader alive forever. Netty
                      tolerates the missing class. Its only other switch is a system property, which a library must not set. -->
@@ -211,9 +211,9 @@
                   </includes>
                 </filter>
                 <filter>
-                  <artifact>com.fasterxml.jackson.core:*</artifact>
+                  <artifact>tools.jackson.core:*</artifact>
                   <includes>
-                    <include>com/**</include>
+                    <include>tools/**</include>
                     <include>META-INF/maven/**</include>
                   </includes>
                 </filter>
@@ -257,7 +257,7 @@
               <skipITs>${balsa.skipSlowTests}</skipITs>
               <classpathDependencyExcludes>
                 <exclude>io.netty:*</exclude>
-                <exclude>com.fasterxml.jackson.core:*</exclude>
+                <exclude>tools.jackson.core:*</exclude>
                 <exclude>org.jspecify:*</exclude>
               </classpathDependencyExcludes>
               <argLine>${balsa.jvmArgs}</argLine>

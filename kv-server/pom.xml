@@ -24,10 +24,14 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
       <exclusions>
-        <!-- Vert.x adds Jackson 3 only when Maven runs on a newer JDK. The jar must be the same with every JDK. -->
+        <!-- Balsa does not use Vert.x's JSON codec, which brings Jackson 2 and the data binding of Jackson 3. -->
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
         <exclusion>
           <groupId>tools.jackson.core</groupId>
-          <artifactId>*</artifactId>
+          <artifactId>jackson-databind</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
@@ -44,7 +48,7 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
@@ -188,7 +192,7 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <groupId>com.fasterxml.jackson.dataformat</groupId>
+          <groupId>tools.jackson.dataformat</groupId>
           <artifactId>jackson-dataformat-yaml</artifactId>
           <scope>test</scope>
         </dependency>

@@ -123,7 +123,7 @@
                 <exclude>io.balsa:balsa-cli</exclude>
                 <!-- The client jar has shaded copies of these, and its published POM omits them. Only the reactor adds them. -->
                 <exclude>io.netty:*</exclude>
-                <exclude>com.fasterxml.jackson.core:*</exclude>
+                <exclude>tools.jackson.core:*</exclude>
               </classpathDependencyExcludes>
             </configuration>
           </execution>

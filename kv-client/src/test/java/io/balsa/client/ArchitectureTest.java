@@ -40,7 +40,7 @@ final class ArchitectureTest {
 
     /** The packages that may use each library. */
     private static final Map<String, Set<String>> LIBRARIES =
-            Map.of("io.netty.", Set.of("net"), "com.fasterxml.jackson.", Set.of("protocol"));
+            Map.of("io.netty.", Set.of("net"), "tools.jackson.", Set.of("protocol"));
 
     private static final Pattern COMMENT_OR_TEXT =
             Pattern.compile("'\\\\?\"'|\"(?:\\\\.|[^\"\\\\\\n])*+\"|//.*|(?s:/\\*.*?\\*/)");

@@ -178,7 +178,7 @@ class TidyTest {
                 .resideInAnyPackage(
                         "io.balsa.report.health..",
                         "io.balsa.base.json",
-                        "com.fasterxml.jackson.core",
+                        "tools.jackson.core",
                         "java..",
                         "org.jspecify..")
                 .check(CLASSES);

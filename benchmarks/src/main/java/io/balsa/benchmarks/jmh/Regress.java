@@ -1,8 +1,5 @@
 package io.balsa.benchmarks.jmh;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Compares two JMH result files ({@code -rf json}). A benchmark has regressed if its new 99.9% confidence interval lies
@@ -82,13 +84,15 @@ public final class Regress {
     /** Reads the scores by benchmark, parameters, mode and metric. The only secondary metric is allocation. */
     static Map<String, Score> read(Path file) throws IOException {
         Map<String, Score> scores = new TreeMap<>();
-        try (JsonParser json = new JsonFactory().createParser(Files.newInputStream(file))) {
+        try (JsonParser json = new JsonFactory().createParser(ObjectReadContext.empty(), Files.newInputStream(file))) {
             if (json.nextToken() != JsonToken.START_ARRAY) {
                 throw new IOException(file + " is not a list of JMH results");
             }
             while (json.nextToken() == JsonToken.START_OBJECT) {
                 result(json, scores);
             }
+        } catch (JacksonException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
         }
         return scores;
     }
@@ -102,8 +106,8 @@ public final class Regress {
             String field = json.currentName();
             json.nextToken();
             switch (field) {
-                case "benchmark" -> name = json.getText();
-                case "mode" -> mode = json.getText();
+                case "benchmark" -> name = json.getString();
+                case "mode" -> mode = json.getString();
                 case "params" -> parameters(json, parameters);
                 case "primaryMetric" -> found.put("", score(json, mode.equals("thrpt")));
                 case "secondaryMetrics" -> secondary(json, found);

@@ -2,14 +2,15 @@ package io.balsa.benchmarks.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.xerial.snappy.Snappy;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 final class PodsTest {
     private static final List<byte[]> PODS =
@@ -20,7 +21,7 @@ final class PodsTest {
         JsonFactory factory = new JsonFactory();
         for (byte[] pod : PODS) {
             assertThat(pod.length).isBetween(2_048, 8_192);
-            try (JsonParser json = factory.createParser(pod)) {
+            try (JsonParser json = factory.createParser(ObjectReadContext.empty(), pod)) {
                 json.nextToken();
                 assertThat(json.skipChildren().nextToken()).isNull();
             }

@@ -3,8 +3,6 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
 import io.balsa.client.Right;
@@ -23,6 +21,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** History on real servers, with authentication and a full quota, across a snapshot and a restart of all servers. */
 @Tag("slow")
@@ -92,8 +92,8 @@ final class HistoryWatchTest {
         while (events.size() <= VERSIONS) {
             JsonNode poll = get(server, app, "/v1/watch?prefix=app/&previous&wait=10s&from=" + next);
             poll.required("events")
-                    .forEach(event -> events.add(event.at("/previous/value").asText() + ">"
-                            + event.path("value").asText()));
+                    .forEach(event -> events.add(event.at("/previous/value").asString() + ">"
+                            + event.path("value").asString()));
             next = poll.required("next").asLong();
         }
         assertThat(events)
@@ -102,7 +102,7 @@ final class HistoryWatchTest {
                         .toList());
         assertThat(get(server, app, "/v1/kv/app/key?revision=" + from)
                         .path("value")
-                        .asText())
+                        .asString())
                 .isEqualTo("v0");
         assertThat(get(server, app, "/v1/versions/app/key?limit=1000").path("items"))
                 .hasSize(VERSIONS + 1);
@@ -160,7 +160,7 @@ final class HistoryWatchTest {
                                 .filter(server -> server.isAlive()
                                         && get(server, operator, "/v1/status")
                                                 .path("role")
-                                                .asText()
+                                                .asString()
                                                 .equals("leader"))
                                 .findAny(),
                         Optional::isPresent)
@@ -172,7 +172,7 @@ final class HistoryWatchTest {
     }
 
     private static String code(JsonNode response) {
-        return response.path("code").asText();
+        return response.path("code").asString();
     }
 
     private JsonNode get(ServerProcess server, String token, String target) {

@@ -3,8 +3,6 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.testkit.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@code balsa server --log-format json}. */
 @Timeout(300)
@@ -45,8 +45,8 @@ final class JsonLogTest {
         assertThat(Files.readString(err)).doesNotContain(token);
         assertThat(Files.readAllLines(out)).isNotEmpty().allSatisfy(line -> {
             JsonNode record = new ObjectMapper().readTree(line);
-            assertThat(record.fieldNames()).toIterable().contains("time", "level", "thread", "logger", "message");
-            assertThat(Instant.parse(record.get("time").asText())).isAfter(Instant.EPOCH);
+            assertThat(record.propertyNames()).contains("time", "level", "thread", "logger", "message");
+            assertThat(Instant.parse(record.get("time").asString())).isAfter(Instant.EPOCH);
             assertThat(line).doesNotContain(token);
         });
     }

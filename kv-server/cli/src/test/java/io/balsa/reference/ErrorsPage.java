@@ -2,9 +2,6 @@ package io.balsa.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.balsa.port.http.server.Problem;
 import java.io.File;
 import java.io.IOException;
@@ -20,6 +17,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Generates the error reference from the {@link Problem.Code} constants and the explanations in {@code errors.txt}. */
 final class ErrorsPage {
@@ -72,9 +71,9 @@ final class ErrorsPage {
     }
 
     private static List<String> openApiCodes() throws IOException {
-        JsonNode document = new ObjectMapper(new YAMLFactory()).readTree(new File("src/main/resources/openapi.yaml"));
+        JsonNode document = new YAMLMapper().readTree(new File("src/main/resources/openapi.yaml"));
         List<String> codes = new ArrayList<>();
-        document.at("/components/schemas/Problem/properties/code/enum").forEach(code -> codes.add(code.asText()));
+        document.at("/components/schemas/Problem/properties/code/enum").forEach(code -> codes.add(code.asString()));
         return codes;
     }
 

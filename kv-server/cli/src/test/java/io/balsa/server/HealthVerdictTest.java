@@ -3,8 +3,6 @@ package io.balsa.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.cli.Balsa;
 import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.process.Ports;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@code status}, {@code member list}, {@code doctor} and {@code /v1/cluster} agree about real servers. */
 @Timeout(600)
@@ -90,8 +90,8 @@ class HealthVerdictTest {
     }
 
     private static String verdict(JsonNode json) {
-        return json.path("health").asText() + " " + json.path("currentFailureTolerance") + " "
-                + json.path("healthSummary").asText();
+        return json.path("health").asString() + " " + json.path("currentFailureTolerance") + " "
+                + json.path("healthSummary").asString();
     }
 
     private static void eventually(ThrowingRunnable assertion) {
@@ -127,7 +127,7 @@ class HealthVerdictTest {
         for (String url : List.of(n1, n2)) { // At least one is a follower.
             eventually(() -> assertThat(JSON.readTree(
                                     balsa("member list", url, "-o", "json").output())
-                            .findValuesAsText("lag"))
+                            .findValuesAsString("lag"))
                     .containsExactly("0", "0", "0"));
         }
 

@@ -1,8 +1,5 @@
 package io.balsa.testkit;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -20,6 +17,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** A minimal client for the HTTP API that follows redirects but never retries. Thread-safe. */
 public final class KvHttp {
@@ -268,14 +269,14 @@ public final class KvHttp {
     /** Returns the top-level scalar fields of a JSON object as strings. */
     private static Map<String, String> fields(String json) throws IOException {
         Map<String, String> fields = new LinkedHashMap<>();
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not an object: " + json);
             }
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 if (parser.nextToken().isScalarValue()) {
-                    fields.put(name, parser.getText());
+                    fields.put(name, parser.getString());
                 } else {
                     parser.skipChildren();
                 }
@@ -288,9 +289,9 @@ public final class KvHttp {
     private static @Nullable String readPage(String json, Map<String, Item> items) throws IOException {
         String cursor = null;
         boolean more = false;
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
             parser.nextToken();
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 JsonToken value = parser.nextToken();
                 if (name.equals("items") && value == JsonToken.START_ARRAY) {
@@ -298,7 +299,7 @@ public final class KvHttp {
                         readItem(parser, items);
                     }
                 } else if (name.equals("cursor")) {
-                    cursor = parser.getText();
+                    cursor = parser.getString();
                 } else if (name.equals("more")) {
                     more = value == JsonToken.VALUE_TRUE;
                 } else {
@@ -311,10 +312,10 @@ public final class KvHttp {
 
     private static void readItem(JsonParser parser, Map<String, Item> items) throws IOException {
         Map<String, String> fields = new LinkedHashMap<>();
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName();
             parser.nextToken();
-            fields.put(name, parser.getText());
+            fields.put(name, parser.getString());
         }
         Item item = new Item(
                 field(fields, "value"),

@@ -1,12 +1,11 @@
 package io.balsa.base.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.internal.support.Utf8;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * The fields of a flat JSON object, read strictly: unknown and duplicate fields are errors. An error includes the
@@ -24,14 +23,14 @@ public final class JsonFields {
     private int line;
 
     /** Reads the object that starts at the parser's current token. */
-    public JsonFields(JsonParser json, String position, List<String> allowed) throws IOException, InvalidJsonException {
+    public JsonFields(JsonParser json, String position, List<String> allowed) throws InvalidJsonException {
         this.position = position;
         this.firstLine = json.currentTokenLocation().getLineNr();
         this.line = firstLine;
         if (json.currentToken() != JsonToken.START_OBJECT) {
             throw invalid("expected an object");
         }
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             line = json.currentTokenLocation().getLineNr();
             if (!allowed.contains(name)) {
@@ -43,10 +42,10 @@ public final class JsonFields {
         }
     }
 
-    private Object readValue(JsonParser json, String name) throws IOException, InvalidJsonException {
+    private Object readValue(JsonParser json, String name) throws InvalidJsonException {
         return switch (json.nextToken()) {
             case VALUE_STRING -> {
-                byte[] text = Utf8.encode(json.getTextCharacters(), json.getTextOffset(), json.getTextLength());
+                byte[] text = Utf8.encode(json.getStringCharacters(), json.getStringOffset(), json.getStringLength());
                 if (text == null) {
                     throw invalid("'" + name + "' is not valid Unicode: it contains an unpaired surrogate");
                 }

@@ -1,15 +1,13 @@
 package io.balsa.base.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
 
 /** Renders one JSON object as a line of text, without a line break. */
 public final class JsonLine {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     private JsonLine() {}
 
     /** Writes the members of one object. */
@@ -19,7 +17,7 @@ public final class JsonLine {
 
     public static String of(Members members) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = FACTORY.createGenerator(text)) {
+        try (JsonGenerator json = JsonFactories.DEFAULT.createGenerator(ObjectWriteContext.empty(), text)) {
             json.writeStartObject();
             members.write(json);
             json.writeEndObject();

@@ -1,9 +1,5 @@
 package io.balsa.base.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -11,6 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 
 /**
  * A JSON object from a server of any version, so any field may be absent.
@@ -21,19 +21,17 @@ import org.jspecify.annotations.Nullable;
 public record JsonObject(Map<String, Object> values) {
     public static final JsonObject EMPTY = new JsonObject(Map.of());
 
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     /** Parses a JSON object. Returns {@link #EMPTY} for any other input. */
     public static JsonObject parse(byte[] bytes) {
-        try (JsonParser json = FACTORY.createParser(bytes)) {
+        try (JsonParser json = JsonFactories.DEFAULT.createParser(ObjectReadContext.empty(), bytes)) {
             return parse(json);
-        } catch (IOException malformed) {
+        } catch (JacksonException malformed) {
             return EMPTY;
         }
     }
 
     /** Reads the next value. Returns {@link #EMPTY} unless it is an object. */
-    public static JsonObject parse(JsonParser json) throws IOException {
+    public static JsonObject parse(JsonParser json) {
         return json.nextToken() == JsonToken.START_OBJECT ? readObject(json) : EMPTY;
     }
 
@@ -91,9 +89,9 @@ public record JsonObject(Map<String, Object> values) {
                 : List.of();
     }
 
-    private static JsonObject readObject(JsonParser json) throws IOException {
+    private static JsonObject readObject(JsonParser json) {
         Map<String, Object> values = new LinkedHashMap<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             json.nextToken();
             Object value = readValue(json);
@@ -104,7 +102,7 @@ public record JsonObject(Map<String, Object> values) {
         return new JsonObject(values);
     }
 
-    private static @Nullable Object readValue(JsonParser json) throws IOException {
+    private static @Nullable Object readValue(JsonParser json) {
         return switch (json.currentToken()) {
             case START_OBJECT -> readObject(json);
             case START_ARRAY -> {
@@ -115,7 +113,7 @@ public record JsonObject(Map<String, Object> values) {
                 yield items;
             }
             case VALUE_NULL -> null;
-            default -> json.getText();
+            default -> json.getString();
         };
     }
 }

@@ -1,7 +1,7 @@
 package io.balsa.base.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
 
 /** Describes JSON syntax errors for users, without Jackson's advice about parser settings. */
 public final class SyntaxErrors {
@@ -15,7 +15,7 @@ public final class SyntaxErrors {
 
     private SyntaxErrors() {}
 
-    public static String describe(JsonProcessingException error) {
+    public static String describe(JacksonException error) {
         String message =
                 ADVICE.matcher(String.valueOf(error.getOriginalMessage())).replaceAll("");
         return LOCATION.matcher(message).replaceAll("$1");

@@ -15,13 +15,13 @@ public final class JsonLogRecord {
 
     public static String of(ILoggingEvent event) {
         String line = JsonLine.of(json -> {
-            json.writeStringField("time", TIME.format(event.getInstant()));
-            json.writeStringField("level", event.getLevel().toString());
-            json.writeStringField("thread", event.getThreadName());
-            json.writeStringField("logger", event.getLoggerName());
-            json.writeStringField("message", event.getFormattedMessage());
+            json.writeStringProperty("time", TIME.format(event.getInstant()));
+            json.writeStringProperty("level", event.getLevel().toString());
+            json.writeStringProperty("thread", event.getThreadName());
+            json.writeStringProperty("logger", event.getLoggerName());
+            json.writeStringProperty("message", event.getFormattedMessage());
             if (event.getThrowableProxy() != null) {
-                json.writeStringField("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+                json.writeStringProperty("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }
         });
         return line + "\n";

@@ -37,14 +37,14 @@ public record AuditEntry(
     /** Returns the entry as one line of JSON, without a newline. */
     String toJson(String server) {
         return JsonLine.of(json -> {
-            json.writeStringField("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
-            json.writeStringField("server", server);
-            json.writeStringField("who", principal);
-            json.writeStringField("from", from);
-            json.writeStringField("what", operation);
-            json.writeStringField("on", target);
-            json.writeNumberField("status", status);
-            json.writeStringField("problem", problem);
+            json.writeStringProperty("time", time.truncatedTo(ChronoUnit.MILLIS).toString());
+            json.writeStringProperty("server", server);
+            json.writeStringProperty("who", principal);
+            json.writeStringProperty("from", from);
+            json.writeStringProperty("what", operation);
+            json.writeStringProperty("on", target);
+            json.writeNumberProperty("status", status);
+            json.writeStringProperty("problem", problem);
         });
     }
 }

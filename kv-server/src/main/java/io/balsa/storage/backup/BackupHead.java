@@ -1,9 +1,6 @@
 package io.balsa.storage.backup;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.base.json.JsonFactories;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +11,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
 
 /**
  * The header of a backup: its first line, in JSON.
@@ -27,7 +30,6 @@ import java.util.Optional;
 public record BackupHead(String cluster, String clusterUuid, long index, Instant time, boolean isLastResort) {
     private static final int FORMAT = 4;
     private static final int BYTES_MAX = 4_096;
-    private static final JsonFactory JSON = new JsonFactory();
 
     /** Returns the warning for the user of a last-resort backup. */
     public Optional<String> warning() {
@@ -43,22 +45,21 @@ public record BackupHead(String cluster, String clusterUuid, long index, Instant
     /** Returns the encoded header, including its trailing newline. */
     public ByteBuffer line() {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(line)) {
+        try (JsonGenerator json = JsonFactories.DEFAULT.createGenerator(ObjectWriteContext.empty(), line)) {
             json.writeStartObject();
-            json.writeStringField("balsa", "backup");
-            json.writeNumberField("format", FORMAT);
-            json.writeStringField("cluster", cluster);
+            json.writeStringProperty("balsa", "backup");
+            json.writeNumberProperty("format", FORMAT);
+            json.writeStringProperty("cluster", cluster);
             if (!clusterUuid.isEmpty()) {
-                json.writeStringField("clusterUuid", clusterUuid);
+                json.writeStringProperty("clusterUuid", clusterUuid);
             }
-            json.writeNumberField("index", index);
-            json.writeStringField("time", time.truncatedTo(ChronoUnit.SECONDS).toString());
+            json.writeNumberProperty("index", index);
+            json.writeStringProperty(
+                    "time", time.truncatedTo(ChronoUnit.SECONDS).toString());
             if (isLastResort) {
-                json.writeBooleanField("lastResort", true);
+                json.writeBooleanProperty("lastResort", true);
             }
             json.writeEndObject();
-        } catch (IOException impossible) {
-            throw new AssertionError(impossible);
         }
         line.write('\n');
         return ByteBuffer.wrap(line.toByteArray());
@@ -80,12 +81,12 @@ public record BackupHead(String cluster, String clusterUuid, long index, Instant
             next = in.read();
         }
         Map<String, String> fields = new HashMap<>();
-        try (JsonParser json = JSON.createParser(line.toByteArray())) {
+        try (JsonParser json = JsonFactories.DEFAULT.createParser(ObjectReadContext.empty(), line.toByteArray())) {
             json.nextToken();
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
+            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = json.currentName();
                 json.nextToken();
-                fields.put(name, json.getText());
+                fields.put(name, json.getString());
             }
             if (!"backup".equals(fields.get("balsa"))) {
                 throw new IOException("not a Balsa backup");
@@ -105,9 +106,7 @@ public record BackupHead(String cluster, String clusterUuid, long index, Instant
                     index,
                     Instant.parse(fields.getOrDefault("time", "")),
                     "true".equals(fields.get("lastResort")));
-        } catch (NumberFormatException
-                | DateTimeParseException
-                | com.fasterxml.jackson.core.JacksonException malformed) {
+        } catch (NumberFormatException | DateTimeParseException | JacksonException malformed) {
             throw new IOException("the backup header is corrupt", malformed);
         }
     }

@@ -1,9 +1,6 @@
 package io.balsa.storage.datadir;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.base.json.JsonLine;
 import io.balsa.base.platform.AtomicFile;
 import io.balsa.node.CorruptStoreException;
@@ -25,6 +22,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 
 /**
  * The cluster and server that a data directory belongs to, stored as one line of JSON.
@@ -173,40 +175,40 @@ record Identity(
 
     String toJson() {
         return JsonLine.of(json -> {
-            json.writeNumberField("format", FORMAT);
-            json.writeStringField("cluster", clusterId());
-            json.writeStringField("node", node.toString());
-            json.writeStringField("directory", directoryId);
+            json.writeNumberProperty("format", FORMAT);
+            json.writeStringProperty("cluster", clusterId());
+            json.writeStringProperty("node", node.toString());
+            json.writeStringProperty("directory", directoryId);
             if (!cluster.uuid().isEmpty()) {
-                json.writeStringField("clusterUuid", cluster.uuid());
+                json.writeStringProperty("clusterUuid", cluster.uuid());
             }
             if (cluster.isUuidCommitted()) {
-                json.writeBooleanField("uuidCommitted", true);
+                json.writeBooleanProperty("uuidCommitted", true);
             }
             if (cluster.isImplicit()) {
-                json.writeBooleanField("implicit", true);
+                json.writeBooleanProperty("implicit", true);
             }
             if (leaseGrantMillis > 0) {
-                json.writeNumberField("pledgeMillis", leaseGrantMillis);
+                json.writeNumberProperty("pledgeMillis", leaseGrantMillis);
             }
             if (members != null) {
-                json.writeStringField("members", text(members));
+                json.writeStringProperty("members", text(members));
             }
             writeIds(json, "voters", known.voters());
             writeIds(json, "learners", known.learners());
             writeIds(json, "former", known.former());
             if (replaces != null) {
-                json.writeStringField("replaces", replaces);
+                json.writeStringProperty("replaces", replaces);
             }
             if (moving != null) {
-                json.writeStringField("moving", moving);
+                json.writeStringProperty("moving", moving);
             }
         });
     }
 
-    private static void writeIds(JsonGenerator json, String field, List<NodeId> ids) throws IOException {
+    private static void writeIds(JsonGenerator json, String field, List<NodeId> ids) {
         if (!ids.isEmpty()) {
-            json.writeStringField(field, ids.stream().map(NodeId::toString).collect(Collectors.joining(",")));
+            json.writeStringProperty(field, ids.stream().map(NodeId::toString).collect(Collectors.joining(",")));
         }
     }
 
@@ -284,18 +286,18 @@ record Identity(
 
     private static Map<String, String> fields(byte[] bytes, Path file) {
         Map<String, String> fields = new TreeMap<>();
-        try (JsonParser json = new JsonFactory().createParser(bytes)) {
+        try (JsonParser json = JsonFactories.DEFAULT.createParser(ObjectReadContext.empty(), bytes)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw unreadable(file, "it is not a JSON object", null);
             }
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
+            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = json.currentName();
                 if (!json.nextToken().isScalarValue()) {
                     throw unreadable(file, "'" + name + "' is neither a string nor a number", null);
                 }
-                fields.put(name, json.getText());
+                fields.put(name, json.getString());
             }
-        } catch (IOException broken) {
+        } catch (JacksonException broken) {
             throw unreadable(file, "it is not JSON", broken);
         }
         return fields;

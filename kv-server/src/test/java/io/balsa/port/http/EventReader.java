@@ -1,7 +1,5 @@
 package io.balsa.port.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.port.http.TestServer.Response;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Reads a watch as server-sent events or NDJSON, and validates the headers and each event against the OpenAPI document.
@@ -29,8 +29,9 @@ public final class EventReader implements AutoCloseable {
         @Override
         public String toString() {
             String what = data.has("value")
-                    ? " " + data.path("key").asText() + "=" + data.path("value").asText()
-                    : data.has("key") ? " " + data.path("key").asText() : "";
+                    ? " " + data.path("key").asString() + "="
+                            + data.path("value").asString()
+                    : data.has("key") ? " " + data.path("key").asString() : "";
             String revision = data.has("revision") ? " " + data.path("revision").asLong() : "";
             return type + revision + what + (data.has("more") ? "+" : "");
         }
@@ -108,7 +109,7 @@ public final class EventReader implements AutoCloseable {
     private Event event(String id, String text) throws IOException {
         JsonNode data = JSON.readTree(text);
         document.checkEvent("/v1/watch", media, data);
-        return new Event(id, data.path("type").asText(), data);
+        return new Event(id, data.path("type").asString(), data);
     }
 
     /** Returns the next {@code count} events, formatted by {@link Event#toString}. */

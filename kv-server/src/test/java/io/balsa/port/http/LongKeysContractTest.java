@@ -3,7 +3,6 @@ package io.balsa.port.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.Refusal;
 import io.balsa.port.admission.ClientLimits;
 import io.balsa.port.admission.PortLimits;
@@ -11,6 +10,7 @@ import io.balsa.port.http.server.HttpConfig;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the longest keys in request lines, in which each of their bytes is percent-encoded. */
 class LongKeysContractTest {
@@ -28,11 +28,11 @@ class LongKeysContractTest {
         }
         JsonNode first = server.get(LISTING + "&limit=1").json();
         JsonNode second = server.get(
-                        LISTING + "&limit=1&cursor=" + first.path("cursor").asText())
+                        LISTING + "&limit=1&cursor=" + first.path("cursor").asString())
                 .json();
 
-        assertThat(first.at("/items/0/key").asText()).isEqualTo("k".repeat(4_095) + "1");
-        assertThat(second.at("/items/0/key").asText()).isEqualTo("k".repeat(4_095) + "2");
+        assertThat(first.at("/items/0/key").asString()).isEqualTo("k".repeat(4_095) + "1");
+        assertThat(second.at("/items/0/key").asString()).isEqualTo("k".repeat(4_095) + "2");
         assertThat(second.path("more").asBoolean()).isFalse();
     }
 

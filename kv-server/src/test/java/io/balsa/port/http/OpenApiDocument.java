@@ -2,13 +2,9 @@ package io.balsa.port.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -18,6 +14,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Validates responses against the OpenAPI document, and tracks which documented responses the tests have covered. */
 public final class OpenApiDocument {
@@ -29,13 +30,13 @@ public final class OpenApiDocument {
 
     // Shared, because parsing and compiling cost more than most tests.
     private static final JsonNode ROOT = read();
-    private static final Map<JsonNode, JsonSchema> COMPILED = new ConcurrentHashMap<>();
-    private static final JsonSchemaFactory SCHEMAS = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
+    private static final Map<JsonNode, Schema> COMPILED = new ConcurrentHashMap<>();
+    private static final SchemaRegistry SCHEMAS = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
     private final Set<String> seen = new ConcurrentSkipListSet<>();
 
     private static JsonNode read() {
         try (InputStream stream = OpenApiDocument.class.getResourceAsStream("/openapi.yaml")) {
-            return new ObjectMapper(new YAMLFactory()).readTree(stream);
+            return new YAMLMapper().readTree(stream);
         } catch (IOException unreadable) {
             throw new AssertionError(unreadable);
         }
@@ -79,7 +80,7 @@ public final class OpenApiDocument {
                 assertThat(values).as("the header %s", name).hasSize(1);
             }
             for (String value : values) {
-                validate(header.path("schema"), JSON.getNodeFactory().textNode(value), "the header " + name);
+                validate(header.path("schema"), JSON.getNodeFactory().stringNode(value), "the header " + name);
             }
         });
         assertThat(documented).as("the documented headers").containsAll(headers.keySet());
@@ -98,11 +99,11 @@ public final class OpenApiDocument {
                 .as("content type %s is documented", media)
                 .isTrue();
         JsonNode schema = content.path(media).path("schema");
-        boolean isBinary = resolve(schema).path("format").asText().equals("binary");
+        boolean isBinary = resolve(schema).path("format").asString().equals("binary");
         if (!schema.isMissingNode() && !isBinary && !method.equals("HEAD")) {
             try {
                 validate(schema, JSON.readTree(body), "the body");
-            } catch (IOException notJson) {
+            } catch (JacksonException notJson) {
                 throw new AssertionError(notJson);
             }
         }
@@ -114,15 +115,15 @@ public final class OpenApiDocument {
                 .isEmpty();
     }
 
-    private static JsonSchema compile(JsonNode schema) {
-        ObjectNode whole = schema.deepCopy();
+    private static Schema compile(JsonNode schema) {
+        ObjectNode whole = (ObjectNode) schema.deepCopy();
         whole.set("components", ROOT.path("components"));
         return SCHEMAS.getSchema(whole);
     }
 
     private JsonNode resolve(JsonNode node) {
         JsonNode reference = node.path("$ref");
-        return reference.isMissingNode() ? node : ROOT.at(reference.asText().substring(1));
+        return reference.isMissingNode() ? node : ROOT.at(reference.asString().substring(1));
     }
 
     /** Returns the documented responses that no test has produced. */
@@ -132,7 +133,7 @@ public final class OpenApiDocument {
                 .properties()
                 .forEach(path -> path.getValue().properties().forEach(operation -> {
                     if (METHODS.contains(operation.getKey())) {
-                        operation.getValue().path("responses").fieldNames().forEachRemaining(status -> {
+                        operation.getValue().path("responses").propertyNames().forEach(status -> {
                             if (!status.equals("default")) {
                                 unseen.add(operation.getKey() + " " + path.getKey() + " " + status);
                             }
@@ -146,7 +147,7 @@ public final class OpenApiDocument {
     /** Returns the documented HTTP methods of a path, in upper case. */
     public Set<String> methods(String template) {
         Set<String> methods = new TreeSet<>();
-        ROOT.path("paths").path(template).fieldNames().forEachRemaining(name -> {
+        ROOT.path("paths").path(template).propertyNames().forEach(name -> {
             if (METHODS.contains(name)) {
                 methods.add(name.toUpperCase(Locale.ROOT));
             }
@@ -156,7 +157,7 @@ public final class OpenApiDocument {
 
     public Set<String> templates() {
         Set<String> templates = new TreeSet<>();
-        ROOT.path("paths").fieldNames().forEachRemaining(templates::add);
+        ROOT.path("paths").propertyNames().forEach(templates::add);
         return templates;
     }
 }

@@ -3,7 +3,6 @@ package io.balsa.port.http;
 import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Refusal;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** What the API promises to operators: cluster, leadership, status, limits, probes, metrics; and which paths and methods there are. */
 class OperationContractTest {
@@ -71,15 +71,15 @@ class OperationContractTest {
         assertThat(cluster.at("/members/2/httpUrl").isNull()).isTrue();
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         JsonNode follower = server.get("/v1/cluster").json();
-        assertThat(follower.path("leader").asText()).isEqualTo("n2");
-        assertThat(follower.path("leaderUrl").asText()).isEqualTo(TestServer.OTHER_URL);
+        assertThat(follower.path("leader").asString()).isEqualTo("n2");
+        assertThat(follower.path("leaderUrl").asString()).isEqualTo(TestServer.OTHER_URL);
         assertThat(follower.at("/members/1").has("lag")).isFalse();
     }
 
     @Test
     void statusLimitsVersionAndOpenApiEndpointsReturnTheExpectedContent() {
         JsonNode status = server.get("/v1/status").json();
-        assertThat(status.path("role").asText()).isEqualTo("leader");
+        assertThat(status.path("role").asString()).isEqualTo("leader");
         assertThat(status.path("logBytes").asLong()).isEqualTo(4096);
         assertThat(status.path("setAsideStores").asLong()).isEqualTo(1);
         assertThat(status.path("setAsideBytes").asLong()).isEqualTo(2048);
@@ -88,7 +88,7 @@ class OperationContractTest {
         assertThat(limits.path("stateBytes").asLong()).isEqualTo(4L << 30);
         assertThat(limits.path("diskFreeBytes").asLong()).isEqualTo(64L << 20);
         assertThat(limits.path("valueBytes").asInt()).isEqualTo(1 << 20);
-        assertThat(server.get("/version").json().path("version").asText()).isEqualTo("0.1.0-test");
+        assertThat(server.get("/version").json().path("version").asString()).isEqualTo("0.1.0-test");
         assertThat(server.get("/openapi.yaml").text()).startsWith("openapi: 3.1.0");
         assertThat(server.get("/v1/status?x").status()).isEqualTo(400);
     }
@@ -135,7 +135,7 @@ class OperationContractTest {
         server.transfer = () -> new LeaderTransfer.Result.Done(InProcessNode.OTHER, 8);
         Response done = server.send("POST", "/v1/cluster/leader", utf8("{\"target\":\"n2\"}"));
         assertThat(done.status()).isEqualTo(200);
-        assertThat(done.json().path("leader").asText()).isEqualTo("n2");
+        assertThat(done.json().path("leader").asString()).isEqualTo("n2");
         assertThat(server.transferTarget).isEqualTo(InProcessNode.OTHER);
         for (String any : List.of("", "{}", "{\"target\":null}")) {
             assertThat(server.send("POST", "/v1/cluster/leader", utf8(any)).status())
@@ -196,7 +196,7 @@ class OperationContractTest {
         Response unusable = server.send("POST", "/v1/cluster/members", FOURTH);
         assertThat(unusable.status()).isEqualTo(422);
         assertThat(unusable.code()).isEqualTo("member_unusable");
-        assertThat(unusable.json().path("detail").asText()).contains("belongs to cluster 'away'");
+        assertThat(unusable.json().path("detail").asString()).contains("belongs to cluster 'away'");
         Response again = server.send("POST", "/v1/cluster/members", utf8("{\"id\":\"n2\",\"raftAddress\":\"h:1\"}"));
         assertThat(again.code()).isEqualTo("member_exists");
         for (String bad : List.of(
@@ -234,8 +234,8 @@ class OperationContractTest {
                     new Proposal.Rejected(reason, "it may not be", 57), InProcessNode.OWN, 7));
             Response rejected = server.delete("/v1/cluster/members/n3", "If-Match", "\"56\"");
             assertThat(rejected.status()).isBetween(404, 412);
-            assertThat(rejected.json().path("detail").asText()).isEqualTo("it may not be; nothing was changed");
-            assertThat(rejected.json().path("outcome").asText()).isEqualTo("not_applied");
+            assertThat(rejected.json().path("detail").asString()).isEqualTo("it may not be; nothing was changed");
+            assertThat(rejected.json().path("outcome").asString()).isEqualTo("not_applied");
             if (reason == Proposal.Reason.REVISION_MISMATCH) {
                 assertThat(rejected.code()).isEqualTo("precondition_failed");
                 assertThat(rejected.json().path("modRevision").asInt()).isEqualTo(57);

@@ -167,7 +167,7 @@ class ProtocolTest {
         server.put("/v1/kv/my+app/x", "plus");
         long before = server.node.writes();
         for (String query : new String[] {"key=my+app%2Fx", "prefix=my+app%2F", "start=my+&end=my%2Bz"}) {
-            assertThat(server.delete("/v1/kv?" + query).json().path("detail").asText())
+            assertThat(server.delete("/v1/kv?" + query).json().path("detail").asString())
                     .as(query)
                     .contains("%20 for a space or %2B for a plus");
             assertThat(server.get("/v1/kv?" + query).status()).isEqualTo(400);

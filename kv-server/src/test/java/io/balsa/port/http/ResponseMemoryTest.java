@@ -87,7 +87,7 @@ final class ResponseMemoryTest {
             assertThat(stall("/v1/kv/shared")).endsWith("200");
         }
         assertThat(unsentBytes() / RESPONSE_BYTES).isEqualTo(1);
-        assertThat(server.get("/v1/kv/shared").json().path("value").asText()).isEqualTo(ZEROS);
+        assertThat(server.get("/v1/kv/shared").json().path("value").asString()).isEqualTo(ZEROS);
     }
 
     @Test
@@ -104,14 +104,14 @@ final class ResponseMemoryTest {
         assertThat(read.header("Retry-After")).isEqualTo("1");
         assertThat(read.text()).contains("responseBytes");
         assertThat(write.code()).isEqualTo("response_dropped");
-        assertThat(write.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(write.json().path("outcome").asString()).isEqualTo("unknown");
         assertThat(server.get("/v1/kv/c?raw").text()).isEqualTo("small");
 
         await().atMost(Duration.ofSeconds(25)).until(() -> unsentBytes() < 2 * RESPONSE_BYTES);
         assertThat(server.put("/v1/kv/c?prev", "small", "Idempotency-Key", "swap")
                         .json()
                         .at("/prev/value")
-                        .asText())
+                        .asString())
                 .isEqualTo(ZEROS);
     }
 

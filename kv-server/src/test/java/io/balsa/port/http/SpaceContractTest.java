@@ -2,7 +2,6 @@ package io.balsa.port.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
@@ -12,6 +11,7 @@ import io.balsa.port.http.TestServer.Response;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** Without room only what grows is refused, and says so; all else is served. */
 final class SpaceContractTest {
@@ -25,20 +25,20 @@ final class SpaceContractTest {
         Response refused = server.put("/v1/kv/space/a", "2");
         assertThat(refused.status()).isEqualTo(507);
         JsonNode problem = refused.json();
-        assertThat(problem.path("code").asText()).isEqualTo("space_quota");
-        assertThat(problem.path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(problem.path("code").asString()).isEqualTo("space_quota");
+        assertThat(problem.path("outcome").asString()).isEqualTo("not_applied");
         assertThat(problem.path("retryable").asBoolean()).isFalse();
         assertThat(problem.path("limit").asLong()).isEqualTo(1_000);
         assertThat(problem.path("actual").asLong()).isEqualTo(1_024);
         assertThat(server.put("/v1/kv/space/a", "2", "Idempotency-Key", "space").status())
                 .isEqualTo(507);
         assertThat(server.get("/v1/status").json().path("writable").asBoolean()).isFalse();
-        assertThat(server.get("/v1/kv/space/a").json().path("value").asText()).isEqualTo("1");
+        assertThat(server.get("/v1/kv/space/a").json().path("value").asString()).isEqualTo("1");
         assertThat(server.delete("/v1/kv/space/a", "Idempotency-Key", "space-delete")
                         .status())
                 .isEqualTo(200);
         server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.DISK, 64, 3);
-        assertThat(server.put("/v1/kv/space/a", "3").json().path("detail").asText())
+        assertThat(server.put("/v1/kv/space/a", "3").json().path("detail").asString())
                 .contains("has 3 bytes of free disk space");
         server.spaceAlarm = null;
         assertThat(server.put("/v1/kv/space/a", "4").status()).isEqualTo(201);
@@ -59,7 +59,7 @@ final class SpaceContractTest {
                 .path("results");
         assertThat(results.at("/0/status").asInt()).isEqualTo(200);
         assertThat(results.at("/1/status").asInt()).isEqualTo(507);
-        assertThat(results.at("/1/code").asText()).isEqualTo("space_quota");
+        assertThat(results.at("/1/code").asString()).isEqualTo("space_quota");
         assertThat(results.at("/1/limit").asLong()).isEqualTo(1_000);
         assertThat(results.at("/2/status").asInt()).isEqualTo(200);
     }

@@ -1,7 +1,5 @@
 package io.balsa.port.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.node.DiskUsage;
 import io.balsa.node.LeaderTransfer;
 import io.balsa.node.Observer;
@@ -46,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The real HTTP server on a free port, backed by an {@link InProcessNode}. Every response is validated against the
@@ -247,7 +247,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         }
 
         public String code() {
-            return json().path("code").asText();
+            return json().path("code").asString();
         }
     }
 

@@ -1,7 +1,5 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.AccessStatus;
 import io.balsa.client.ClusterRight;
 import io.balsa.client.NewToken;
@@ -20,6 +18,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Parses responses about roles, users and tokens. */
 public final class AccessResponses {
@@ -103,6 +103,6 @@ public final class AccessResponses {
         if (json.currentToken() != JsonToken.VALUE_STRING) {
             throw Responses.unexpected("string", json.currentToken());
         }
-        return json.getText();
+        return json.getString();
     }
 }

@@ -1,13 +1,13 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Splits a batch response into one response per operation. */
 public final class BatchResponse {
@@ -60,7 +60,7 @@ public final class BatchResponse {
         int status = 0;
         String location = "";
         String retryAfter = "";
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             json.nextToken();
             switch (name) {

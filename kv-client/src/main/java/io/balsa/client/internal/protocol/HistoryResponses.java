@@ -1,6 +1,5 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.client.HistoryStatus;
 import io.balsa.client.KeyVersion;
 import io.balsa.client.TimedVersion;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Parses the responses of {@code /v1/history} and {@code /v1/versions}. */
 public final class HistoryResponses {
@@ -47,7 +47,7 @@ public final class HistoryResponses {
 
     private static Instant instant(JsonParser json) throws IOException {
         try {
-            return Instant.parse(json.getText());
+            return Instant.parse(json.getString());
         } catch (DateTimeException malformed) {
             throw new IOException("the response has a malformed time", malformed);
         }
@@ -86,7 +86,7 @@ public final class HistoryResponses {
         @Override
         public void read(String name, JsonParser json) throws IOException {
             switch (name) {
-                case "type" -> type = json.getText();
+                case "type" -> type = json.getString();
                 case "time" -> time = instant(json);
                 case "expired" -> expired = json.getBooleanValue();
                 case "revision" -> numbers.read(name, json);

@@ -1,7 +1,5 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * The fields of a JSON object, by name. A null field counts as absent, and a method without a default value throws
@@ -36,17 +36,14 @@ public final class JsonFields {
         Responses.object(parser, (name, json) -> {
             if (json.currentToken() != JsonToken.VALUE_NULL) {
                 int offset = start + (int) json.currentTokenLocation().getByteOffset();
-                values.put(name, new Value(json.currentToken(), json.getText(), offset));
+                values.put(name, new Value(json.currentToken(), json.getString(), offset));
                 numbers.read(name, json);
             }
         });
     }
 
     public static JsonFields of(HttpTransport.Reply reply) throws IOException {
-        try (JsonParser json = Responses.parser(reply.body())) {
-            json.nextToken();
-            return new JsonFields(json, reply.body(), 0);
-        }
+        return Responses.parse(reply.body(), json -> new JsonFields(json, reply.body(), 0));
     }
 
     public boolean has(String name) {
@@ -118,9 +115,6 @@ public final class JsonFields {
         if (array.token() != JsonToken.START_ARRAY) {
             throw Responses.unexpected("array", array.token());
         }
-        try (JsonParser json = Responses.parser(body, array.offset())) {
-            json.nextToken();
-            return Responses.array(json, item);
-        }
+        return Responses.parse(body, array.offset(), json -> Responses.array(json, item));
     }
 }

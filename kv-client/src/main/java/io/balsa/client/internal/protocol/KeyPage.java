@@ -1,6 +1,5 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.internal.net.HttpTransport;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
 
 /**
  * One page of keys, with the revision at which it was read.

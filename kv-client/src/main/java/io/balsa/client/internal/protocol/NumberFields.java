@@ -1,11 +1,11 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Collects the integer fields of a JSON object and skips the others. */
 public final class NumberFields implements Responses.FieldReader {

@@ -1,10 +1,10 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * An error response in the format {@code application/problem+json} (RFC 9457).
@@ -38,7 +38,18 @@ public record Problem(
      * with another status than its response, which a proxy has fetched as its error page.
      */
     public static Problem read(HttpTransport.Reply reply) {
-        int status = reply.status();
+        try {
+            return Responses.parse(reply.body(), json -> read(json, reply.status()));
+        } catch (IOException notJson) {
+            return nothing();
+        }
+    }
+
+    private static Problem read(JsonParser json, int httpStatus) {
+        if (json.currentToken() != JsonToken.START_OBJECT) {
+            return nothing();
+        }
+        int status = httpStatus;
         String code = "";
         String detail = "";
         String outcome = "";
@@ -48,32 +59,25 @@ public record Problem(
         long actual = -1;
         long modRevision = 0;
         long oldest = -1;
-        try (JsonParser json = Responses.parser(reply.body())) {
-            if (json.nextToken() != JsonToken.START_OBJECT) {
-                return nothing();
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
+            String name = json.currentName();
+            json.nextToken();
+            switch (name) {
+                case "status" -> status = json.getValueAsInt();
+                case "code" -> code = json.getValueAsString("");
+                case "detail" -> detail = json.getValueAsString("");
+                case "outcome" -> outcome = json.getValueAsString("");
+                case "retryable" -> retryable = json.getValueAsBoolean();
+                case "leader" -> leader = json.getValueAsString();
+                case "limit" -> limit = json.getValueAsLong();
+                case "actual" -> actual = json.getValueAsLong();
+                case "modRevision" -> modRevision = json.getValueAsLong();
+                case "oldest" -> oldest = json.getValueAsLong();
+                default -> json.skipChildren();
             }
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                String name = json.currentName();
-                json.nextToken();
-                switch (name) {
-                    case "status" -> status = json.getValueAsInt();
-                    case "code" -> code = json.getValueAsString("");
-                    case "detail" -> detail = json.getValueAsString("");
-                    case "outcome" -> outcome = json.getValueAsString("");
-                    case "retryable" -> retryable = json.getValueAsBoolean();
-                    case "leader" -> leader = json.getValueAsString();
-                    case "limit" -> limit = json.getValueAsLong();
-                    case "actual" -> actual = json.getValueAsLong();
-                    case "modRevision" -> modRevision = json.getValueAsLong();
-                    case "oldest" -> oldest = json.getValueAsLong();
-                    default -> json.skipChildren();
-                }
-            }
-        } catch (IOException notJson) {
-            return nothing();
         }
         boolean isOtherFormat = outcome.isEmpty() && detail.isEmpty() && !Outcome.isEtcdPort(status, code);
-        if (status != reply.status() || isOtherFormat) {
+        if (status != httpStatus || isOtherFormat) {
             return nothing();
         }
         return new Problem(

@@ -1,9 +1,5 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.balsa.client.AppendResult;
 import io.balsa.client.Key;
 import io.balsa.client.KeyCount;
@@ -19,6 +15,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * Parses JSON responses. Unknown fields are skipped for compatibility with newer servers, and a missing required field
@@ -28,6 +31,7 @@ public final class Responses {
     private static final int DEPTH_MAX = 32;
     private static final int NOT_FOUND = 404;
     private static final JsonFactory JSON = JsonFactory.builder()
+            .recyclerPool(JsonRecyclerPools.threadLocalPool()) // All threads would contend for the default pool.
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(DEPTH_MAX)
                     .maxStringLength(Integer.MAX_VALUE)
@@ -41,16 +45,25 @@ public final class Responses {
         void read(String name, JsonParser json) throws IOException;
     }
 
-    public static JsonParser parser(byte[] body) throws IOException {
-        return JSON.createParser(body);
+    /** Reads the first value of a body. Throws IOException if it is malformed. */
+    static <T> T parse(byte[] body, ItemReader<T> value) throws IOException {
+        return parse(body, 0, value);
     }
 
-    /** Returns a parser that begins at a token's byte offset, which is negative unless the body is UTF-8. */
-    static JsonParser parser(byte[] body, int offset) throws IOException {
+    /**
+     * Reads the value at a token's byte offset, which is negative unless the body is UTF-8. Every parser is created
+     * here, so that none of Jackson's unchecked exceptions escapes.
+     */
+    static <T> T parse(byte[] body, int offset, ItemReader<T> value) throws IOException {
         if (offset < 0) {
             throw new IOException("the response is not valid UTF-8");
         }
-        return JSON.createParser(body, offset, body.length - offset);
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), body, offset, body.length - offset)) {
+            json.nextToken();
+            return value.read(json);
+        } catch (JacksonException malformed) {
+            throw new IOException(malformed.getMessage(), malformed);
+        }
     }
 
     /** Returns the value of a required field, or throws IOException if it is null. */
@@ -71,8 +84,8 @@ public final class Responses {
 
     /** Returns whether the body starts with a JSON object, as a Balsa server's responses do. */
     public static boolean isJson(HttpTransport.Reply reply) {
-        try (JsonParser json = parser(reply.body())) {
-            return json.nextToken() == JsonToken.START_OBJECT;
+        try {
+            return parse(reply.body(), JsonParser::isExpectedStartObjectToken);
         } catch (IOException notJson) {
             return false;
         }
@@ -82,10 +95,7 @@ public final class Responses {
         if (reply.status() == NOT_FOUND) {
             return Optional.empty();
         }
-        try (JsonParser json = parser(reply.body())) {
-            json.nextToken();
-            return Optional.of(keyValue(json));
-        }
+        return Optional.of(parse(reply.body(), Responses::keyValue));
     }
 
     public static PutResult put(HttpTransport.Reply reply) throws IOException {
@@ -120,10 +130,14 @@ public final class Responses {
     }
 
     public static void object(HttpTransport.Reply reply, FieldReader members) throws IOException {
-        try (JsonParser json = parser(reply.body())) {
-            json.nextToken();
+        object(reply.body(), members);
+    }
+
+    static void object(byte[] body, FieldReader members) throws IOException {
+        parse(body, json -> {
             object(json, members);
-        }
+            return members;
+        });
     }
 
     /** Reads the object that starts at the current token, and leaves the parser at its closing token. */
@@ -131,7 +145,7 @@ public final class Responses {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             throw unexpected("object", json.currentToken());
         }
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             json.nextToken();
             members.read(name, json);
@@ -198,10 +212,10 @@ public final class Responses {
         @Override
         public void read(String name, JsonParser json) throws IOException {
             switch (name) {
-                case "key" -> key = json.getText();
-                case "keyEncoding" -> keyEncoding = json.getText();
-                case "value" -> value = json.getText();
-                case "encoding" -> encoding = json.getText();
+                case "key" -> key = json.getString();
+                case "keyEncoding" -> keyEncoding = json.getString();
+                case "value" -> value = json.getString();
+                case "encoding" -> encoding = json.getString();
                 case "version" -> version = json.getLongValue();
                 case "createRevision" -> createRevision = json.getLongValue();
                 case "modRevision" -> modRevision = json.getLongValue();

@@ -1,6 +1,5 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.client.ClusterStatus;
 import io.balsa.client.ServerStatus;
 import io.balsa.client.internal.net.Endpoint;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonParser;
 
 /** Parses server and cluster status responses. */
 public final class StatusResponses {

@@ -1,7 +1,5 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.KeyValue;
 import io.balsa.client.PutResult;
 import io.balsa.client.TxnList;
@@ -12,6 +10,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Parses a transaction response in two passes, because the types of the results depend on the field {@code succeeded},

@@ -1,11 +1,11 @@
 package io.balsa.client.internal.protocol;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.Change;
 import io.balsa.client.KeyValue;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * One event of a watch stream.
@@ -33,10 +33,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
     /** Parses one line of the stream. Throws IOException if it is malformed. */
     public static WatchEvent read(byte[] line) throws IOException {
         Fields members = new Fields();
-        try (JsonParser json = Responses.parser(line)) {
-            json.nextToken();
-            Responses.object(json, members);
-        }
+        Responses.object(line, members);
         return switch (members.type) {
             case "put" -> members.change(Change.put(members.item.toKeyValue()));
             case "delete" -> members.change(members.deletion());
@@ -65,8 +62,8 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         @Override
         public void read(String member, JsonParser json) throws IOException {
             switch (member) {
-                case "type" -> type = json.getText();
-                case "name" -> name = json.getText();
+                case "type" -> type = json.getString();
+                case "name" -> name = json.getString();
                 case "slow" -> slow = json.getBooleanValue();
                 case "expired" -> expired = json.getBooleanValue();
                 case "more" -> more = json.getBooleanValue();
@@ -80,7 +77,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
 
         private void readValue(JsonParser json) throws IOException {
             if (type.equals("lock")) {
-                holderValue = json.getText();
+                holderValue = json.getString();
             } else {
                 item.read("value", json);
             }

@@ -114,11 +114,11 @@ public final class BackupCommand extends ClientCommand {
         int deleted = written.head().isLastResort() ? 0 : cleanup.run();
         String older = deleted == 0 ? "" : "; older backups deleted: " + deleted;
         print(summary + older, json -> {
-            json.writeStringField("file", displayName);
-            json.writeNumberField("bytes", written.bytes());
-            json.writeNumberField("records", written.records());
-            json.writeNumberField("deleted", deleted);
-            json.writeBooleanField("lastResort", written.head().isLastResort());
+            json.writeStringProperty("file", displayName);
+            json.writeNumberProperty("bytes", written.bytes());
+            json.writeNumberProperty("records", written.records());
+            json.writeNumberProperty("deleted", deleted);
+            json.writeBooleanProperty("lastResort", written.head().isLastResort());
         });
         return ExitCodes.OK;
     }

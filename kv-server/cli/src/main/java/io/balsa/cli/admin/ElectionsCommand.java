@@ -102,26 +102,26 @@ public final class ElectionsCommand extends ClusterCommand {
 
     private static void json(PrintWriter out, ElectionInfo election) throws IOException {
         Json.line(out, json -> {
-            json.writeNumberField("term", election.term());
-            json.writeStringField("at", election.at());
-            json.writeStringField("trigger", election.trigger());
-            json.writeStringField("leader", election.leader());
-            json.writeStringField("previousLeader", election.previousLeader());
+            json.writeNumberProperty("term", election.term());
+            json.writeStringProperty("at", election.at());
+            json.writeStringProperty("trigger", election.trigger());
+            json.writeStringProperty("leader", election.leader());
+            json.writeStringProperty("previousLeader", election.previousLeader());
             if (election.leaderlessMillis() < 0) {
-                json.writeNullField("leaderlessMillis");
+                json.writeNullProperty("leaderlessMillis");
             } else {
-                json.writeNumberField("leaderlessMillis", election.leaderlessMillis());
+                json.writeNumberProperty("leaderlessMillis", election.leaderlessMillis());
             }
-            json.writeStringField("explanation", election.explanation());
-            json.writeArrayFieldStart("votes");
+            json.writeStringProperty("explanation", election.explanation());
+            json.writeArrayPropertyStart("votes");
             for (ElectionInfo.Vote vote : election.votes()) {
                 json.writeStartObject();
-                json.writeStringField("node", vote.node());
-                json.writeStringField("candidate", vote.candidate());
-                json.writeStringField("voter", vote.voter());
-                json.writeBooleanField("preVote", vote.preVote());
-                json.writeBooleanField("granted", vote.granted());
-                json.writeStringField("reason", vote.reason());
+                json.writeStringProperty("node", vote.node());
+                json.writeStringProperty("candidate", vote.candidate());
+                json.writeStringProperty("voter", vote.voter());
+                json.writeBooleanProperty("preVote", vote.preVote());
+                json.writeBooleanProperty("granted", vote.granted());
+                json.writeStringProperty("reason", vote.reason());
                 json.writeEndObject();
             }
             json.writeEndArray();

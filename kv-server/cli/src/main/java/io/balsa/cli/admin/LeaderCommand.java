@@ -35,7 +35,7 @@ public final class LeaderCommand {
         @Override
         protected int call(BalsaClient client) throws IOException {
             String leader = client.transferLeadership(target);
-            print(leader + " is the leader", json -> json.writeStringField("leader", leader));
+            print(leader + " is the leader", json -> json.writeStringProperty("leader", leader));
             return ExitCodes.OK;
         }
     }

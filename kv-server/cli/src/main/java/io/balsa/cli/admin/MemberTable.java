@@ -79,21 +79,22 @@ record MemberTable(ClusterStatus cluster, @Nullable ClusterHealth health) {
 
     void printJson(PrintWriter out) throws IOException {
         Json.line(out, json -> {
-            json.writeNumberField("membershipRevision", cluster.membershipRevision());
-            json.writeNumberField("failureTolerance", cluster.failureTolerance());
-            json.writeStringField("leader", cluster.leader());
-            json.writeArrayFieldStart("members");
+            json.writeNumberProperty("membershipRevision", cluster.membershipRevision());
+            json.writeNumberProperty("failureTolerance", cluster.failureTolerance());
+            json.writeStringProperty("leader", cluster.leader());
+            json.writeArrayPropertyStart("members");
             for (ClusterStatus.Member member : cluster.members()) {
                 json.writeStartObject();
-                json.writeStringField("id", member.id());
-                json.writeStringField("role", member.role());
-                json.writeStringField("raftAddress", member.raftAddress());
-                json.writeStringField("httpUrl", member.httpUrl());
+                json.writeStringProperty("id", member.id());
+                json.writeStringProperty("role", member.role());
+                json.writeStringProperty("raftAddress", member.raftAddress());
+                json.writeStringProperty("httpUrl", member.httpUrl());
                 if (member.lag() >= 0) {
-                    json.writeNumberField("lag", member.lag());
+                    json.writeNumberProperty("lag", member.lag());
                 }
                 if (health != null) {
-                    json.writeStringField("health", health.stateOf(member.id()).label());
+                    json.writeStringProperty(
+                            "health", health.stateOf(member.id()).label());
                 }
                 json.writeEndObject();
             }

@@ -1,6 +1,5 @@
 package io.balsa.cli.admin;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.base.json.JsonObject;
 import io.balsa.cli.cluster.HealthOutput;
 import io.balsa.cli.cluster.Response;
@@ -24,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code balsa status}. */
 @Command(
@@ -126,29 +126,29 @@ public final class StatusCommand extends ClusterCommand {
     }
 
     /** Writes one server as JSON. Scripts expect one line per server, so each line repeats the cluster's health. */
-    private static void write(JsonGenerator json, Row row, ClusterHealth health) throws IOException {
+    private static void write(JsonGenerator json, Row row, ClusterHealth health) {
         Response response = row.server().status();
         JsonObject status = row.status();
-        json.writeStringField("url", row.server().url());
-        json.writeBooleanField("reachable", response.isOk());
+        json.writeStringProperty("url", row.server().url());
+        json.writeBooleanProperty("reachable", response.isOk());
         if (!row.id().isEmpty()) {
-            json.writeStringField("id", row.id());
+            json.writeStringProperty("id", row.id());
         }
         if (status.has("role")) {
-            json.writeStringField("role", status.text("role"));
-            json.writeNumberField("term", status.number("term", 0));
-            json.writeStringField("leader", status.textOrNull("leader"));
+            json.writeStringProperty("role", status.text("role"));
+            json.writeNumberProperty("term", status.number("term", 0));
+            json.writeStringProperty("leader", status.textOrNull("leader"));
             for (String name : List.of("commitIndex", "lastApplied", "revision")) {
-                json.writeNumberField(name, status.number(name, 0));
+                json.writeNumberProperty(name, status.number(name, 0));
             }
-            json.writeStringField("version", status.text("version"));
-            json.writeStringField("clusterUuid", status.textOrNull("clusterUuid"));
+            json.writeStringProperty("version", status.text("version"));
+            json.writeStringProperty("clusterUuid", status.textOrNull("clusterUuid"));
         }
         if (!response.isOk()) {
-            json.writeStringField("error", response.failure());
+            json.writeStringProperty("error", response.failure());
         }
-        json.writeStringField("health", row.state().label());
-        json.writeObjectFieldStart("cluster");
+        json.writeStringProperty("health", row.state().label());
+        json.writeObjectPropertyStart("cluster");
         HealthOutput.write(json, health);
         json.writeEndObject();
     }

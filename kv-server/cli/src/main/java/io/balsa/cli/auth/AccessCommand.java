@@ -1,6 +1,5 @@
 package io.balsa.cli.auth;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
@@ -11,6 +10,7 @@ import io.balsa.client.NewToken;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code balsa access}: shows, enables or disables authentication. */
 @Command(
@@ -50,7 +50,7 @@ public final class AccessCommand {
         NewToken create(BalsaClient client) throws IOException {
             NewToken token = client.access().enable().orElse(null);
             if (token == null && options.json()) {
-                Json.line(out(), json -> json.writeBooleanField("enabled", true));
+                Json.line(out(), json -> json.writeBooleanProperty("enabled", true));
             } else if (token == null) {
                 report("authentication is already on; to create an operator token, run 'balsa token new operator'");
             }
@@ -69,9 +69,9 @@ public final class AccessCommand {
         }
 
         @Override
-        void describe(JsonGenerator json, NewToken token) throws IOException {
-            json.writeBooleanField("enabled", true);
-            json.writeStringField("user", token.user());
+        void describe(JsonGenerator json, NewToken token) {
+            json.writeBooleanProperty("enabled", true);
+            json.writeStringProperty("user", token.user());
         }
     }
 
@@ -87,7 +87,7 @@ public final class AccessCommand {
         @Override
         protected int call(BalsaClient client) throws IOException {
             client.access().disable();
-            print("authentication is off", json -> json.writeBooleanField("enabled", false));
+            print("authentication is off", json -> json.writeBooleanProperty("enabled", false));
             return ExitCodes.OK;
         }
     }
@@ -103,8 +103,8 @@ public final class AccessCommand {
         protected int call(BalsaClient client) throws IOException {
             AccessStatus status = client.access().whoAmI();
             print(text(status), json -> {
-                json.writeBooleanField("enabled", status.enabled());
-                json.writeStringField("user", status.user());
+                json.writeBooleanProperty("enabled", status.enabled());
+                json.writeStringProperty("user", status.user());
                 Json.strings(json, "roles", status.roles());
             });
             return ExitCodes.OK;

@@ -1,6 +1,5 @@
 package io.balsa.cli.auth;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
@@ -20,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code balsa token}: manages authentication tokens. */
 @Command(
@@ -69,9 +69,9 @@ public final class TokenCommand {
         }
 
         @Override
-        void describe(JsonGenerator json, NewToken token) throws IOException {
-            json.writeStringField("user", token.user());
-            json.writeStringField("id", token.id());
+        void describe(JsonGenerator json, NewToken token) {
+            json.writeStringProperty("user", token.user());
+            json.writeStringProperty("id", token.id());
         }
     }
 
@@ -115,12 +115,12 @@ public final class TokenCommand {
             return ExitCodes.OK;
         }
 
-        private static void describe(JsonGenerator json, String user, TokenInfo token) throws IOException {
-            json.writeStringField("id", token.id());
-            json.writeStringField("user", user);
-            json.writeStringField("label", token.label());
-            json.writeStringField("created", Objects.toString(token.created(), null));
-            json.writeStringField("expires", Objects.toString(token.expires(), null));
+        private static void describe(JsonGenerator json, String user, TokenInfo token) {
+            json.writeStringProperty("id", token.id());
+            json.writeStringProperty("user", user);
+            json.writeStringProperty("label", token.label());
+            json.writeStringProperty("created", Objects.toString(token.created(), null));
+            json.writeStringProperty("expires", Objects.toString(token.expires(), null));
         }
 
         private static String date(@Nullable Instant time, String absent) {

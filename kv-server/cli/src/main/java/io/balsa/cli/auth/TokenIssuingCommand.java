@@ -1,6 +1,5 @@
 package io.balsa.cli.auth;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Table;
@@ -11,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The base class of commands that create a token and print or save it, since the servers return it only once. If the
@@ -30,7 +30,7 @@ abstract class TokenIssuingCommand extends ClientCommand {
     abstract void undoCreation(BalsaClient client, NewToken lost);
 
     /** Writes the JSON fields other than the token itself. */
-    abstract void describe(JsonGenerator json, NewToken token) throws IOException;
+    abstract void describe(JsonGenerator json, NewToken token);
 
     @Override
     protected final int call(BalsaClient client) throws IOException {
@@ -58,14 +58,14 @@ abstract class TokenIssuingCommand extends ClientCommand {
         }
         print("the " + token + " was written to " + Table.cell(written.toString(), Integer.MAX_VALUE), json -> {
             describe(json, token);
-            json.writeStringField("file", written.toString());
+            json.writeStringProperty("file", written.toString());
         });
     }
 
     private void print(NewToken token) throws IOException {
         print(token.secret(), json -> {
             describe(json, token);
-            json.writeStringField("token", token.secret());
+            json.writeStringProperty("token", token.secret());
         });
         if (out().checkError()) {
             throw new IOException("cannot write to standard output");

@@ -34,7 +34,7 @@ public final class UserCommand {
             if (options.json()) {
                 for (User user : users) {
                     Json.line(out(), json -> {
-                        json.writeStringField("name", user.name());
+                        json.writeStringProperty("name", user.name());
                         Json.strings(json, "roles", user.roles());
                         Json.strings(json, "tokens", user.tokens());
                     });

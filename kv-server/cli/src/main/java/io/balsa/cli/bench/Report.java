@@ -1,6 +1,5 @@
 package io.balsa.cli.bench;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.load.Tally;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.Json;
@@ -12,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The results of a benchmark run.
@@ -111,39 +111,39 @@ record Report(
         return String.format(Locale.ROOT, millis < 10 ? "%.2f ms" : "%.0f ms", millis);
     }
 
-    private void write(JsonGenerator json) throws IOException {
-        json.writeStringField("workload", workload.name().toLowerCase(Locale.ROOT));
-        json.writeNumberField("clients", clients);
-        json.writeNumberField("valueBytes", valueBytes);
-        json.writeNumberField("rate", rate);
-        json.writeNumberField("seconds", nanos / 1e9);
-        json.writeObjectFieldStart("operations");
+    private void write(JsonGenerator json) {
+        json.writeStringProperty("workload", workload.name().toLowerCase(Locale.ROOT));
+        json.writeNumberProperty("clients", clients);
+        json.writeNumberProperty("valueBytes", valueBytes);
+        json.writeNumberProperty("rate", rate);
+        json.writeNumberProperty("seconds", nanos / 1e9);
+        json.writeObjectPropertyStart("operations");
         for (Map.Entry<Workload.Kind, Tally.Summary> each : tallies.entrySet()) {
             Tally.Summary tally = each.getValue();
-            json.writeObjectFieldStart(each.getKey().toString());
-            json.writeNumberField("ok", tally.done());
-            json.writeNumberField("perSecond", perSecond(tally.done()));
+            json.writeObjectPropertyStart(each.getKey().toString());
+            json.writeNumberProperty("ok", tally.done());
+            json.writeNumberProperty("perSecond", perSecond(tally.done()));
             for (double percentile : PERCENTILES) {
                 String name = "p" + String.valueOf(percentile).replaceAll("\\.0$|\\.", "");
-                json.writeNumberField(name + "Micros", tally.percentileNanos(percentile) / 1_000);
+                json.writeNumberProperty(name + "Micros", tally.percentileNanos(percentile) / 1_000);
             }
-            json.writeNumberField("maxMicros", tally.percentileNanos(100) / 1_000);
-            json.writeObjectFieldStart("failed");
+            json.writeNumberProperty("maxMicros", tally.percentileNanos(100) / 1_000);
+            json.writeObjectPropertyStart("failed");
             for (Map.Entry<String, Long> failure : tally.failures().entrySet()) {
-                json.writeNumberField(failure.getKey(), failure.getValue());
+                json.writeNumberProperty(failure.getKey(), failure.getValue());
             }
             json.writeEndObject();
             json.writeEndObject();
         }
         json.writeEndObject();
         if (idleLatencies != null) {
-            json.writeObjectFieldStart("putAlone");
-            json.writeNumberField("micros", idleLatencies.put() / 1_000);
-            json.writeNumberField("toLeaderMicros", idleLatencies.toLeader() / 1_000);
-            json.writeNumberField("betweenServersMicros", idleLatencies.betweenServers() / 1_000);
-            json.writeNumberField("flushMicros", idleLatencies.flush() / 1_000);
+            json.writeObjectPropertyStart("putAlone");
+            json.writeNumberProperty("micros", idleLatencies.put() / 1_000);
+            json.writeNumberProperty("toLeaderMicros", idleLatencies.toLeader() / 1_000);
+            json.writeNumberProperty("betweenServersMicros", idleLatencies.betweenServers() / 1_000);
+            json.writeNumberProperty("flushMicros", idleLatencies.flush() / 1_000);
             json.writeEndObject();
         }
-        json.writeStringField("limit", bottleneck().word());
+        json.writeStringProperty("limit", bottleneck().word());
     }
 }

@@ -1,11 +1,10 @@
 package io.balsa.cli.cluster;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.report.health.ClusterHealth;
 import io.balsa.report.health.Finding;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints a cluster's health verdict and its findings in the same way for every command. */
 public final class HealthOutput {
@@ -30,25 +29,25 @@ public final class HealthOutput {
     }
 
     /** Writes the fields under the names that {@code /v1/cluster} uses. */
-    public static void write(JsonGenerator json, ClusterHealth health) throws IOException {
+    public static void write(JsonGenerator json, ClusterHealth health) {
         writeVerdict(json, health);
         writeFindings(json, health.findings());
     }
 
-    public static void writeVerdict(JsonGenerator json, ClusterHealth health) throws IOException {
-        json.writeStringField("health", health.verdict().label());
-        json.writeNumberField("currentFailureTolerance", health.currentFailureTolerance());
-        json.writeStringField("healthSummary", health.summary());
+    public static void writeVerdict(JsonGenerator json, ClusterHealth health) {
+        json.writeStringProperty("health", health.verdict().label());
+        json.writeNumberProperty("currentFailureTolerance", health.currentFailureTolerance());
+        json.writeStringProperty("healthSummary", health.summary());
     }
 
-    public static void writeFindings(JsonGenerator json, List<Finding> findings) throws IOException {
-        json.writeArrayFieldStart("findings");
+    public static void writeFindings(JsonGenerator json, List<Finding> findings) {
+        json.writeArrayPropertyStart("findings");
         for (Finding finding : findings) {
             json.writeStartObject();
-            json.writeStringField("name", finding.name());
-            json.writeStringField("where", finding.where());
-            json.writeStringField("what", finding.what());
-            json.writeStringField("mend", finding.mend());
+            json.writeStringProperty("name", finding.name());
+            json.writeStringProperty("where", finding.where());
+            json.writeStringProperty("what", finding.what());
+            json.writeStringProperty("mend", finding.mend());
             json.writeEndObject();
         }
         json.writeEndArray();

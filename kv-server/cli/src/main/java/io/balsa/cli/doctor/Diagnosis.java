@@ -1,18 +1,17 @@
 package io.balsa.cli.doctor;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.cluster.HealthOutput;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.Table;
 import io.balsa.report.health.ClusterHealth;
 import io.balsa.report.health.Finding;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** Collects the facts and problems that {@code balsa doctor} reports. Not thread-safe. */
 final class Diagnosis {
@@ -53,14 +52,14 @@ final class Diagnosis {
     }
 
     /** Writes the report as fields of the current JSON object. */
-    void write(JsonGenerator json) throws IOException {
+    void write(JsonGenerator json) {
         HealthOutput.writeFindings(json, findings);
         if (health != null) {
             HealthOutput.writeVerdict(json, health);
         }
-        json.writeObjectFieldStart("seen");
+        json.writeObjectPropertyStart("seen");
         for (Map.Entry<String, String> fact : facts.entrySet()) {
-            json.writeStringField(fact.getKey(), fact.getValue());
+            json.writeStringProperty(fact.getKey(), fact.getValue());
         }
         json.writeEndObject();
     }

@@ -49,8 +49,8 @@ public final class EtcdApi {
     /** Makes a linearizable read, which needs a permission only on the prefix. */
     public Header header(byte[] prefix) throws IOException {
         JsonObject header = gateway.call("kv/range", json -> {
-                    json.writeBinaryField("key", Arrays.copyOf(prefix, prefix.length + 1));
-                    json.writeBooleanField("count_only", true);
+                    json.writeBinaryProperty("key", Arrays.copyOf(prefix, prefix.length + 1));
+                    json.writeBooleanProperty("count_only", true);
                 })
                 .object("header");
         return new Header(header.text("cluster_id"), header.number("revision", 0));
@@ -75,23 +75,23 @@ public final class EtcdApi {
 
     private static JsonLine.Members putRequest(EtcdKey key) {
         return json -> {
-            json.writeBinaryField("key", key.key());
-            json.writeBinaryField("value", key.value());
-            json.writeStringField("lease", Long.toString(key.lease()));
+            json.writeBinaryProperty("key", key.key());
+            json.writeBinaryProperty("value", key.value());
+            json.writeStringProperty("lease", Long.toString(key.lease()));
         };
     }
 
     public void delete(List<EtcdKey> keys) throws IOException {
-        transact("request_delete_range", keys, key -> json -> json.writeBinaryField("key", key.key()));
+        transact("request_delete_range", keys, key -> json -> json.writeBinaryProperty("key", key.key()));
     }
 
     private void transact(String operation, List<EtcdKey> keys, Function<EtcdKey, JsonLine.Members> request)
             throws IOException {
         gateway.call("kv/txn", json -> {
-            json.writeArrayFieldStart("success");
+            json.writeArrayPropertyStart("success");
             for (EtcdKey key : keys) {
                 json.writeStartObject();
-                json.writeObjectFieldStart(operation);
+                json.writeObjectPropertyStart(operation);
                 request.apply(key).write(json);
                 json.writeEndObject();
                 json.writeEndObject();
@@ -109,7 +109,7 @@ public final class EtcdApi {
     /** Returns the TTL with which a lease was granted, or 0 if it has ended or has less than a second left. */
     public long grantedSeconds(long lease) throws IOException {
         JsonObject response =
-                gateway.call("lease/timetolive", json -> json.writeStringField("ID", Long.toString(lease)));
+                gateway.call("lease/timetolive", json -> json.writeStringProperty("ID", Long.toString(lease)));
         return response.number("TTL", 0) > 0 ? response.number("grantedTTL", 0) : 0;
     }
 
@@ -117,8 +117,8 @@ public final class EtcdApi {
     public void grant(long lease, long seconds) throws IOException {
         try {
             gateway.call("lease/grant", json -> {
-                json.writeStringField("ID", Long.toString(lease));
-                json.writeNumberField("TTL", seconds);
+                json.writeStringProperty("ID", Long.toString(lease));
+                json.writeNumberProperty("TTL", seconds);
             });
         } catch (GatewayException failure) {
             if (!failure.is(GatewayException.Reason.LEASE_EXISTS)) {
@@ -132,7 +132,7 @@ public final class EtcdApi {
     }
 
     public List<String> rolesOf(String user) throws IOException {
-        return gateway.call("auth/user/get", json -> json.writeStringField("name", user))
+        return gateway.call("auth/user/get", json -> json.writeStringProperty("name", user))
                 .texts("roles");
     }
 
@@ -141,7 +141,7 @@ public final class EtcdApi {
     }
 
     public List<Permission> permissionsOf(String role) throws IOException {
-        return gateway.call("auth/role/get", json -> json.writeStringField("role", role)).objects("perm").stream()
+        return gateway.call("auth/role/get", json -> json.writeStringProperty("role", role)).objects("perm").stream()
                 .map(EtcdApi::permission)
                 .toList();
     }

@@ -1,9 +1,6 @@
 package io.balsa.cli.etcd;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.base.json.JsonLine;
 import io.balsa.base.json.JsonObject;
 import io.balsa.cli.etcd.GatewayException.Reason;
@@ -22,6 +19,12 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.exc.JacksonIOException;
 
 /**
  * Calls the JSON gateway of one server. It logs in when needed, and retries after transient failures, so every call
@@ -31,7 +34,7 @@ public final class Gateway {
     /** Parses a successful response. Returns null if it is not from etcd. */
     interface Parser<T> {
         @Nullable
-        T parse(JsonParser json) throws IOException;
+        T parse(JsonParser json);
     }
 
     private interface Attempt<T> {
@@ -44,7 +47,6 @@ public final class Gateway {
     private static final int PEEK_BYTES = 16 << 10;
     private static final int RESPONSE_WAIT_MILLIS_MIN = 30_000;
     private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final URI url;
     private final @Nullable SSLSocketFactory tls;
@@ -73,8 +75,8 @@ public final class Gateway {
     /** Logs in now, unless the server has authentication off, and again whenever it rejects the token. */
     public void logIn(String user, String password) throws IOException {
         login = json -> {
-            json.writeStringField("name", user);
-            json.writeStringField("password", password);
+            json.writeStringProperty("name", user);
+            json.writeStringProperty("password", password);
         };
         authenticate(login);
     }
@@ -120,7 +122,7 @@ public final class Gateway {
         }
     }
 
-    private static @Nullable JsonObject withHeader(JsonParser json) throws IOException {
+    private static @Nullable JsonObject withHeader(JsonParser json) {
         JsonObject response = JsonObject.parse(json);
         return response.has("header") ? response : null;
     }
@@ -140,19 +142,24 @@ public final class Gateway {
                 throw GatewayException.rejected(
                         connection.getURL().toString(), connection.getResponseCode(), startOfBody(connection));
             }
-            try (JsonParser json = JSON.createParser(connection.getInputStream())) {
+            try (JsonParser json =
+                    JsonFactories.DEFAULT.createParser(ObjectReadContext.empty(), connection.getInputStream())) {
                 T response = parser.parse(json);
                 if (response == null) {
-                    throw new JsonParseException(json, "no header");
+                    throw GatewayException.malformed(connection.getURL().toString(), null);
                 }
                 return response;
+            } catch (JacksonIOException unreadable) {
+                throw unreadable.getCause();
+            } catch (JacksonException notJson) {
+                throw GatewayException.malformed(connection.getURL().toString(), notJson);
             }
         });
     }
 
     private static byte[] encode(JsonLine.Members members) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+        try (JsonGenerator json = JsonFactories.DEFAULT.createGenerator(ObjectWriteContext.empty(), bytes)) {
             json.writeStartObject();
             members.write(json);
             json.writeEndObject();

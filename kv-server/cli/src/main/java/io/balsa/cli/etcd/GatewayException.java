@@ -1,6 +1,5 @@
 package io.balsa.cli.etcd;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.balsa.base.json.JsonObject;
 import io.balsa.cli.support.Table;
 import java.io.IOException;
@@ -55,9 +54,6 @@ public final class GatewayException extends IOException {
         if (cause instanceof GatewayException described) {
             return described;
         }
-        if (cause instanceof JsonProcessingException) {
-            return new GatewayException(target + ": the response is incomplete, or not from etcd", false, cause);
-        }
         String options = "the TLS options (for etcd: --source-cacert and --source-cert)";
         if (cause instanceof SSLHandshakeException) {
             return new GatewayException(
@@ -66,6 +62,11 @@ public final class GatewayException extends IOException {
         String advice = cause instanceof ConnectException ? "" : " and " + options + "; " + SEPARATE_PORT;
         return new GatewayException(
                 target + ": no response (" + cause.getMessage() + "); check the URL" + advice, true, cause);
+    }
+
+    /** Describes a response with the status 200 that is not etcd's JSON. */
+    static GatewayException malformed(String target, @Nullable Throwable cause) {
+        return new GatewayException(target + ": the response is incomplete, or not from etcd", false, cause);
     }
 
     /** Describes an error response. */

@@ -1,12 +1,11 @@
 package io.balsa.cli.etcd;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * One response of {@code kv/range}, which is parsed as it arrives, in bounded memory. A value that is too large for
@@ -27,7 +26,7 @@ final class KeyPage {
     private KeyPage() {}
 
     /** Returns null if the response has no header. */
-    static @Nullable KeyPage read(JsonParser json) throws IOException {
+    static @Nullable KeyPage read(JsonParser json) {
         KeyPage page = new KeyPage();
         // Only the fields of keys could be mistaken for these, so the nesting does not matter.
         while (json.nextValue() != null) {
@@ -56,7 +55,7 @@ final class KeyPage {
     }
 
     /** Returns false if the page is full before the last key. */
-    private boolean readKeys(JsonParser json) throws IOException {
+    private boolean readKeys(JsonParser json) {
         while (json.nextToken() == JsonToken.START_OBJECT) {
             if (keys.size() >= SAFE_KEYS && bytes > (long) SAFE_KEYS * VALUE_BYTES_MAX) {
                 return false;
@@ -68,7 +67,7 @@ final class KeyPage {
         return true;
     }
 
-    private static EtcdKey readKey(JsonParser json) throws IOException {
+    private static EtcdKey readKey(JsonParser json) {
         byte[] key = {};
         TruncatedValue value = new TruncatedValue();
         long lease = 0;

@@ -1,6 +1,5 @@
 package io.balsa.cli.etcd;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Reads a prefix in key order, at the revision of the first page. etcd limits a page only by its number of keys, so
@@ -119,12 +119,12 @@ public final class KeyPages implements EtcdKey.Cursor {
         }
     }
 
-    private void writeRequest(JsonGenerator json, boolean withoutValues) throws IOException {
-        json.writeBinaryField("key", start);
-        json.writeBinaryField("range_end", ends.element());
-        json.writeNumberField("limit", limit);
-        json.writeStringField("revision", Long.toString(revision));
-        json.writeBooleanField("serializable", revision != 0); // A past revision needs no quorum.
-        json.writeBooleanField("keys_only", withoutValues);
+    private void writeRequest(JsonGenerator json, boolean withoutValues) {
+        json.writeBinaryProperty("key", start);
+        json.writeBinaryProperty("range_end", ends.element());
+        json.writeNumberProperty("limit", limit);
+        json.writeStringProperty("revision", Long.toString(revision));
+        json.writeBooleanProperty("serializable", revision != 0); // A past revision needs no quorum.
+        json.writeBooleanProperty("keys_only", withoutValues);
     }
 }

@@ -1,6 +1,5 @@
 package io.balsa.cli.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
@@ -15,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code balsa history}: turns the history on and off, compacts it, and shows its status. */
 @Command(
@@ -148,18 +148,18 @@ public final class HistoryCommand {
         return time.toSeconds() == 0 ? "0s" : all.replaceAll(" 0[dhms]", "").strip();
     }
 
-    private static void write(JsonGenerator json, HistoryStatus status) throws IOException {
-        json.writeBooleanField("enabled", status.enabled());
+    private static void write(JsonGenerator json, HistoryStatus status) {
+        json.writeBooleanProperty("enabled", status.enabled());
         if (status.enabled()) {
-            json.writeNumberField("maxBytes", status.maxBytes());
-            json.writeNumberField("maxAgeMillis", status.maxAge().toMillis());
-            json.writeNumberField("bytes", status.bytes());
-            json.writeNumberField("oldest", status.oldest());
+            json.writeNumberProperty("maxBytes", status.maxBytes());
+            json.writeNumberProperty("maxAgeMillis", status.maxAge().toMillis());
+            json.writeNumberProperty("bytes", status.bytes());
+            json.writeNumberProperty("oldest", status.oldest());
         }
         Duration age = status.oldestAge();
         if (age != null) {
-            json.writeNumberField("oldestAgeMillis", age.toMillis());
+            json.writeNumberProperty("oldestAgeMillis", age.toMillis());
         }
-        json.writeNumberField("revision", status.revision());
+        json.writeNumberProperty("revision", status.revision());
     }
 }

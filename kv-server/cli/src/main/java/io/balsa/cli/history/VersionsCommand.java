@@ -1,6 +1,5 @@
 package io.balsa.cli.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
@@ -22,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code balsa versions}. */
 @Command(
@@ -138,20 +138,20 @@ public final class VersionsCommand extends ClientCommand {
         return times ? "%-29s  ".formatted(text) : "";
     }
 
-    private void write(JsonGenerator json, KeyVersion version, @Nullable Instant time) throws IOException {
+    private void write(JsonGenerator json, KeyVersion version, @Nullable Instant time) {
         KeyValue entry = version.entry();
-        json.writeStringField("type", entry == null ? "delete" : "put");
-        json.writeNumberField("revision", version.revision());
+        json.writeStringProperty("type", entry == null ? "delete" : "put");
+        json.writeNumberProperty("revision", version.revision());
         if (entry == null) {
-            json.writeStringField("key", key);
+            json.writeStringProperty("key", key);
         } else {
             Json.keyValue(json, entry, true);
         }
         if (version.expired()) {
-            json.writeBooleanField("expired", true);
+            json.writeBooleanProperty("expired", true);
         }
         if (time != null) {
-            json.writeStringField("time", time.toString());
+            json.writeStringProperty("time", time.toString());
         }
     }
 }

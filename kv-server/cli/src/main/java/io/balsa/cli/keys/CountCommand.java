@@ -31,7 +31,7 @@ public final class CountCommand extends ClientCommand {
     @Override
     protected int call(BalsaClient client) throws IOException {
         long keys = count(client);
-        print(Long.toString(keys), json -> json.writeNumberField("count", keys));
+        print(Long.toString(keys), json -> json.writeNumberProperty("count", keys));
         return ExitCodes.OK;
     }
 

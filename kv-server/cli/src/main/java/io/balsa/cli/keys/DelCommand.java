@@ -159,7 +159,7 @@ public final class DelCommand extends ClusterCommand {
 
     private int printCount(long deleted) throws IOException {
         if (options.json()) {
-            Json.line(out(), json -> json.writeNumberField("deleted", deleted));
+            Json.line(out(), json -> json.writeNumberProperty("deleted", deleted));
         } else if (prefix != null || deleted > 0) {
             out().println("deleted " + deleted);
         } else {

@@ -85,7 +85,7 @@ record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boole
 
     private void printTotal(long count) throws IOException {
         if (json) {
-            Json.line(out, fields -> fields.writeNumberField("wouldDelete", count));
+            Json.line(out, fields -> fields.writeNumberProperty("wouldDelete", count));
         } else {
             out.println("would delete " + count);
         }

@@ -121,13 +121,13 @@ public final class PutCommand extends ClusterCommand {
             result = put(client, Key.of(key), bytes);
         }
         print((result.created() ? "created" : "updated") + " at revision " + result.modRevision(), json -> {
-            json.writeStringField("key", key);
-            json.writeBooleanField("created", result.created());
-            json.writeNumberField("version", result.version());
-            json.writeNumberField("createRevision", result.createRevision());
-            json.writeNumberField("modRevision", result.modRevision());
+            json.writeStringProperty("key", key);
+            json.writeBooleanProperty("created", result.created());
+            json.writeNumberProperty("version", result.version());
+            json.writeNumberProperty("createRevision", result.createRevision());
+            json.writeNumberProperty("modRevision", result.modRevision());
             if (expiry.lease(result) != 0) {
-                json.writeNumberField("lease", expiry.lease(result));
+                json.writeNumberProperty("lease", expiry.lease(result));
             }
         });
         return ExitCodes.OK;

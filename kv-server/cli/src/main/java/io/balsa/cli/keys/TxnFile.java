@@ -1,13 +1,14 @@
 package io.balsa.cli.keys;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.balsa.base.json.InvalidJsonException;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.client.internal.support.TextFile;
 import io.balsa.kv.Command;
 import io.balsa.port.http.txn.TxnParser;
 import java.io.IOException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * A validated transaction file for {@code balsa txn}.
@@ -21,9 +22,12 @@ record TxnFile(String text, Command.Txn parsed) {
         if (text.isBlank()) {
             throw new IllegalArgumentException(name + " is empty; expected a transaction such as " + TxnParser.EXAMPLE);
         }
-        var unlimited = StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE);
-        try (JsonParser json =
-                new JsonFactory().setStreamReadConstraints(unlimited.build()).createParser(text)) {
+        JsonFactory unlimited = JsonFactories.builder()
+                .streamReadConstraints(JsonFactories.limits()
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .build())
+                .build();
+        try (JsonParser json = unlimited.createParser(ObjectReadContext.empty(), text)) {
             return new TxnFile(text, TxnParser.parse(json, Integer.MAX_VALUE));
         } catch (InvalidJsonException invalid) {
             String message = name + ": line " + invalid.line + ": " + invalid.getMessage();

@@ -104,22 +104,22 @@ public final class WatchCommand extends ClusterCommand {
                 boolean more = changes.revision() == 0 || remaining > 0;
                 if (options.json()) {
                     Json.line(out(), json -> {
-                        json.writeStringField("type", change.now().isPresent() ? "put" : "delete");
-                        json.writeNumberField("revision", change.revision());
+                        json.writeStringProperty("type", change.now().isPresent() ? "put" : "delete");
+                        json.writeNumberProperty("revision", change.revision());
                         if (change.now().isPresent()) {
                             Json.keyValue(json, change.now().get(), true);
                         } else {
                             Json.key(json, change.key().bytes());
                         }
                         if (change.expired()) {
-                            json.writeBooleanField("expired", true);
+                            json.writeBooleanProperty("expired", true);
                         }
                         if (change.previous().isPresent()) {
                             Json.keyValueField(
                                     json, "previous", change.previous().get(), true);
                         }
                         if (more) {
-                            json.writeBooleanField("more", true);
+                            json.writeBooleanProperty("more", true);
                         }
                     });
                 } else {
@@ -135,8 +135,8 @@ public final class WatchCommand extends ClusterCommand {
         public void progress(long revision) {
             if (isListing && options.json()) {
                 Json.line(out(), json -> {
-                    json.writeStringField("type", "progress");
-                    json.writeNumberField("revision", revision);
+                    json.writeStringProperty("type", "progress");
+                    json.writeNumberProperty("revision", revision);
                 });
             }
             isListing = false;
@@ -167,8 +167,8 @@ public final class WatchCommand extends ClusterCommand {
         public void reset(long revision) {
             isListing = true;
             Json.line(out(), json -> {
-                json.writeStringField("type", "reset");
-                json.writeNumberField("revision", revision);
+                json.writeStringProperty("type", "reset");
+                json.writeNumberProperty("revision", revision);
             });
             endIfReaderIsGone();
         }

@@ -1,6 +1,5 @@
 package io.balsa.cli.launch;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import io.balsa.client.BalsaClient;
 import io.netty.util.internal.logging.InternalLogger;
 import io.netty.util.internal.logging.InternalLoggerFactory;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import tools.jackson.core.json.JsonFactory;
 
 /** Shortens the initialization of libraries, which dominates the run time of a client command. */
 public final class FastStartup {

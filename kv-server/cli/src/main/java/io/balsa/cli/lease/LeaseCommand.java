@@ -1,6 +1,5 @@
 package io.balsa.cli.lease;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.plan.Values;
 import io.balsa.cli.supervisor.Messages;
 import io.balsa.cli.support.ClientCommand;
@@ -21,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code balsa lease}: manages leases. */
 @Command(
@@ -64,8 +64,8 @@ public final class LeaseCommand {
         protected int call(BalsaClient client) throws IOException {
             long lease = client.lease(ttl).id(); // Not closed, because that would revoke it.
             print(Long.toString(lease), json -> {
-                json.writeNumberField("lease", lease);
-                json.writeNumberField("ttlMillis", ttl.toMillis());
+                json.writeNumberProperty("lease", lease);
+                json.writeNumberProperty("ttlMillis", ttl.toMillis());
             });
             return ExitCodes.OK;
         }
@@ -125,9 +125,9 @@ public final class LeaseCommand {
             if (options.json()) {
                 Json.line(out(), json -> {
                     describe(json, lease);
-                    json.writeStringField("owner", item.owner());
-                    json.writeStringField("lock", item.lock());
-                    json.writeBooleanField("waiting", item.waiting());
+                    json.writeStringProperty("owner", item.owner());
+                    json.writeStringProperty("lock", item.lock());
+                    json.writeBooleanProperty("waiting", item.waiting());
                 });
             } else {
                 out().printf(
@@ -166,7 +166,7 @@ public final class LeaseCommand {
             Lease lease = client.keepAlive(id); // Not closed, because that would revoke it.
             print(
                     "lease " + id + (once ? " was renewed" : " will be renewed until you press Ctrl-C"),
-                    json -> json.writeNumberField("lease", id));
+                    json -> json.writeNumberProperty("lease", id));
             if (once) {
                 return ExitCodes.OK;
             }
@@ -197,18 +197,18 @@ public final class LeaseCommand {
         int call(BalsaClient client, long lease) throws IOException {
             long deleted = client.endLease(lease);
             print("revoked the lease and deleted " + Values.count(deleted, "key"), json -> {
-                json.writeNumberField("lease", lease);
-                json.writeNumberField("deleted", deleted);
+                json.writeNumberProperty("lease", lease);
+                json.writeNumberProperty("deleted", deleted);
             });
             return ExitCodes.OK;
         }
     }
 
-    private static void describe(JsonGenerator json, LeaseInfo info) throws IOException {
-        json.writeNumberField("lease", info.id());
-        json.writeNumberField("ttlMillis", info.ttl().toMillis());
-        json.writeNumberField("remainingMillis", info.remaining().toMillis());
-        json.writeNumberField("keys", info.keys());
+    private static void describe(JsonGenerator json, LeaseInfo info) {
+        json.writeNumberProperty("lease", info.id());
+        json.writeNumberProperty("ttlMillis", info.ttl().toMillis());
+        json.writeNumberProperty("remainingMillis", info.remaining().toMillis());
+        json.writeNumberProperty("keys", info.keys());
     }
 
     static String hex(long id) {

@@ -1,6 +1,5 @@
 package io.balsa.cli.lock;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.base.json.JsonObject;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.StringJoiner;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints a response of {@code /v1/lock-history}. */
 final class LockHistoryOutput {
@@ -56,12 +56,12 @@ final class LockHistoryOutput {
     static void json(PrintWriter out, JsonObject history) throws IOException {
         Json.line(out, json -> {
             copy(history, json, "name", "server", "completeSince");
-            json.writeArrayFieldStart("holders");
+            json.writeArrayPropertyStart("holders");
             for (JsonObject hold : history.objects("holders")) {
                 json.writeStartObject();
-                json.writeNumberField("fence", hold.number("fence", 0));
+                json.writeNumberProperty("fence", hold.number("fence", 0));
                 copy(hold, json, "value", "user", "start", "end", "state", "endedBy");
-                json.writeBooleanField("askedToStepDown", hold.isTrue("askedToStepDown"));
+                json.writeBooleanProperty("askedToStepDown", hold.isTrue("askedToStepDown"));
                 copy(hold, json, "askedBy", "reportedCause", "reportedText");
                 json.writeEndObject();
             }
@@ -69,9 +69,9 @@ final class LockHistoryOutput {
         });
     }
 
-    private static void copy(JsonObject from, JsonGenerator to, String... fields) throws IOException {
+    private static void copy(JsonObject from, JsonGenerator to, String... fields) {
         for (String field : fields) {
-            to.writeStringField(field, from.textOrNull(field));
+            to.writeStringProperty(field, from.textOrNull(field));
         }
     }
 }

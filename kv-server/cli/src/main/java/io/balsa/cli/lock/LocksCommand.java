@@ -1,6 +1,5 @@
 package io.balsa.cli.lock;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.base.json.JsonObject;
 import io.balsa.cli.cluster.LockHistoryQuery;
 import io.balsa.cli.lease.LeaseCommand;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code balsa locks}. */
 @Command(
@@ -186,25 +186,24 @@ public final class LocksCommand extends ClientCommand {
     private void printJson(LockInfo lock) throws IOException {
         Json.line(out(), json -> {
             Holder holder = lock.holder();
-            json.writeStringField("name", holder.name());
-            json.writeNumberField("fence", holder.fence());
+            json.writeStringProperty("name", holder.name());
+            json.writeNumberProperty("fence", holder.fence());
             describe(json, holder.value(), holder.ttl(), holder.remaining());
-            json.writeArrayFieldStart("queue");
+            json.writeArrayPropertyStart("queue");
             for (LockInfo.QueueEntry waiter : lock.queue()) {
                 json.writeStartObject();
-                json.writeNumberField("lease", waiter.lease());
+                json.writeNumberProperty("lease", waiter.lease());
                 describe(json, waiter.value(), waiter.ttl(), waiter.remaining());
                 json.writeEndObject();
             }
             json.writeEndArray();
-            json.writeBooleanField("queueIsLonger", lock.queueIsLonger());
+            json.writeBooleanProperty("queueIsLonger", lock.queueIsLonger());
         });
     }
 
-    private static void describe(JsonGenerator json, String value, Duration ttl, Duration remaining)
-            throws IOException {
-        json.writeStringField("value", value);
-        json.writeNumberField("ttlMillis", ttl.toMillis());
-        json.writeNumberField("remainingMillis", remaining.toMillis());
+    private static void describe(JsonGenerator json, String value, Duration ttl, Duration remaining) {
+        json.writeStringProperty("value", value);
+        json.writeNumberProperty("ttlMillis", ttl.toMillis());
+        json.writeNumberProperty("remainingMillis", remaining.toMillis());
     }
 }

@@ -83,12 +83,12 @@ public final class StepDownCommand extends ClientCommand {
                         ? "the lock is free, because all other candidates have left"
                         : ExitCodes.oneLine("the new leader is " + describe(successor)),
                 json -> {
-                    json.writeStringField("name", name);
-                    json.writeNumberField("fence", asked);
+                    json.writeStringProperty("name", name);
+                    json.writeNumberProperty("fence", asked);
                     if (successor != null) {
-                        json.writeObjectFieldStart("successor");
-                        json.writeNumberField("fence", successor.fence());
-                        json.writeStringField("value", successor.value());
+                        json.writeObjectPropertyStart("successor");
+                        json.writeNumberProperty("fence", successor.fence());
+                        json.writeStringProperty("value", successor.value());
                         json.writeEndObject();
                     }
                 });

@@ -1,6 +1,5 @@
 package io.balsa.cli.plan;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.client.KeyValue;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints differences, as a line diff of the values or as JSON. */
 public record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly) {
@@ -31,15 +31,15 @@ public record DifferencePrinter(PrintWriter out, boolean json, boolean keysOnly)
         if (json) {
             Json.line(out, fields -> {
                 write(fields, "skip", difference);
-                fields.writeStringField("reason", reason);
+                fields.writeStringProperty("reason", reason);
             });
         } else {
             out.println("skip " + Values.escaped(difference.key().toString()) + "  (" + reason + ")");
         }
     }
 
-    private void write(JsonGenerator fields, String type, Difference difference) throws IOException {
-        fields.writeStringField("type", type);
+    private void write(JsonGenerator fields, String type, Difference difference) {
+        fields.writeStringProperty("type", type);
         Json.key(fields, difference.key().bytes());
         Json.keyValueField(fields, "before", difference.before(), !keysOnly);
         Json.keyValueField(fields, "after", difference.after(), !keysOnly);

@@ -1,8 +1,8 @@
 package io.balsa.cli.plan;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.base.json.JsonLine;
 import java.io.IOException;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The last line of a plan's JSON output.
@@ -12,14 +12,14 @@ import java.io.IOException;
 public record PlanSummary(PlanWriter writer, long skipped) implements JsonLine.Members {
     @Override
     public void write(JsonGenerator json) throws IOException {
-        json.writeStringField("type", "summary");
-        json.writeNumberField("changes", writer.writes());
-        json.writeNumberField("skipped", skipped);
-        json.writeNumberField("transactions", writer.transactions());
-        json.writeBooleanField("applied", writer.hasWritten());
+        json.writeStringProperty("type", "summary");
+        json.writeNumberProperty("changes", writer.writes());
+        json.writeNumberProperty("skipped", skipped);
+        json.writeNumberProperty("transactions", writer.transactions());
+        json.writeBooleanProperty("applied", writer.hasWritten());
         if (writer.hasWritten()) {
-            json.writeNumberField("revision", writer.lastRevision());
-            json.writeNumberField("undoRevision", writer.undoRevision());
+            json.writeNumberProperty("revision", writer.lastRevision());
+            json.writeNumberProperty("undoRevision", writer.undoRevision());
         }
     }
 }

@@ -19,7 +19,7 @@ public abstract class ClientCommand extends ClusterCommand {
     /** Prints the result of deleting one named object, and returns the exit code. */
     protected final int deleted(boolean existed, String what, String name) throws IOException {
         if (options.json()) {
-            Json.line(out(), json -> json.writeNumberField("deleted", existed ? 1 : 0));
+            Json.line(out(), json -> json.writeNumberProperty("deleted", existed ? 1 : 0));
         } else if (existed) {
             out().println("deleted");
         } else {

@@ -1,10 +1,10 @@
 package io.balsa.cli.transfer;
 
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.cli.support.Progress;
 import java.io.IOException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
 
 /**
  * Reads what {@link ExportWriter} writes. The header and the end record are optional as a pair, so that the output of

@@ -1,11 +1,11 @@
 package io.balsa.cli.transfer;
 
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.cli.support.Progress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.core.JsonToken;
 
 /**
  * Reads the output of {@code consul kv export}: an array of keys with base64 values. It also reads the response to

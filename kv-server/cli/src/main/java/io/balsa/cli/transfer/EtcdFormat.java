@@ -1,9 +1,9 @@
 package io.balsa.cli.transfer;
 
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
 
 /**
  * Reads the output of {@code etcdctl get -w json}: one range response, or several in a row. Keys and values are base64,

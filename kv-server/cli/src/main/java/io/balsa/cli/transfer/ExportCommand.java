@@ -77,10 +77,10 @@ public final class ExportCommand extends ClientCommand {
             return ExitCodes.OK;
         }
         print(name + ": " + describe(summary), json -> {
-            json.writeStringField("file", name);
-            json.writeNumberField("keys", summary.keys());
-            json.writeNumberField("leased", summary.leased());
-            json.writeNumberField("revision", summary.revision());
+            json.writeStringProperty("file", name);
+            json.writeNumberProperty("keys", summary.keys());
+            json.writeNumberProperty("leased", summary.leased());
+            json.writeNumberProperty("revision", summary.revision());
         });
         return ExitCodes.OK;
     }

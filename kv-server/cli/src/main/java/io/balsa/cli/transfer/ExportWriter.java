@@ -1,8 +1,6 @@
 package io.balsa.cli.transfer;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Progress;
 import io.balsa.client.internal.support.Utf8;
@@ -11,6 +9,10 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Writes the export format: a header, one line per key, and an end record that proves the file complete. It contains no
@@ -22,7 +24,7 @@ final class ExportWriter {
     static final String END = "end";
 
     private static final JsonFactory JSON =
-            new JsonFactoryBuilder().rootValueSeparator("").build();
+            JsonFactories.builder().rootValueSeparator("").build();
 
     private final JsonGenerator json;
     private final Progress progress;
@@ -30,47 +32,60 @@ final class ExportWriter {
     private long leased;
 
     ExportWriter(OutputStream out, String prefix, Progress progress) throws IOException {
-        this.json = JSON.createGenerator(new OutputStreamWriter(out, StandardCharsets.UTF_8));
+        this.json =
+                JSON.createGenerator(ObjectWriteContext.empty(), new OutputStreamWriter(out, StandardCharsets.UTF_8));
         this.progress = progress;
-        json.writeStartObject();
-        json.writeStringField("balsa", HEADER);
-        json.writeNumberField("format", FORMAT);
-        json.writeStringField("prefix", prefix);
-        endLine();
+        line(() -> {
+            json.writeStringProperty("balsa", HEADER);
+            json.writeNumberProperty("format", FORMAT);
+            json.writeStringProperty("prefix", prefix);
+        });
     }
 
     /** Writes one key. {@code lease} is 0 if it has none. */
     void write(byte[] key, byte[] value, long lease) throws IOException {
-        json.writeStartObject();
-        Json.key(json, key);
-        if (Utf8.isValid(value)) {
-            json.writeStringField("value", new String(value, StandardCharsets.UTF_8));
-        } else {
-            json.writeStringField("value", Base64.getEncoder().encodeToString(value));
-            json.writeStringField("encoding", "base64");
-        }
-        if (lease != 0) {
-            json.writeNumberField("lease", lease);
-            leased++;
-        }
-        endLine();
+        line(() -> {
+            Json.key(json, key);
+            if (Utf8.isValid(value)) {
+                json.writeStringProperty("value", new String(value, StandardCharsets.UTF_8));
+            } else {
+                json.writeStringProperty("value", Base64.getEncoder().encodeToString(value));
+                json.writeStringProperty("encoding", "base64");
+            }
+            if (lease != 0) {
+                json.writeNumberProperty("lease", lease);
+                leased++;
+            }
+        });
         progress.update("keys exported", ++keys);
     }
 
     /** Writes the end record, with the revision at which all keys were read. */
     Summary finish(long revision) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("balsa", END);
-        json.writeNumberField("keys", keys);
-        json.writeNumberField("revision", revision);
-        endLine();
-        json.flush();
+        line(() -> {
+            json.writeStringProperty("balsa", END);
+            json.writeNumberProperty("keys", keys);
+            json.writeNumberProperty("revision", revision);
+        });
+        write(json::flush);
         return new Summary(keys, leased, revision);
     }
 
-    private void endLine() throws IOException {
-        json.writeEndObject();
-        json.writeRaw('\n');
+    private void line(Runnable members) throws IOException {
+        write(() -> {
+            json.writeStartObject();
+            members.run();
+            json.writeEndObject();
+            json.writeRaw('\n');
+        });
+    }
+
+    private static void write(Runnable step) throws IOException {
+        try {
+            step.run();
+        } catch (JacksonIOException unwritable) {
+            throw unwritable.getCause();
+        }
     }
 
     record Summary(long keys, long leased, long revision) {}

@@ -237,9 +237,9 @@ public final class ImportCommand extends ClientCommand {
                     ? "keep"
                     : Json.word(action == Action.OVERWRITE_LEASED ? Action.OVERWRITE : action);
             print(String.format("%-9s  %s", word, Table.cell(entry.keyText(), Integer.MAX_VALUE)), json -> {
-                json.writeStringField("action", word);
+                json.writeStringProperty("action", word);
                 Json.key(json, entry.key());
-                json.writeNumberField("line", entry.position().line());
+                json.writeNumberProperty("line", entry.position().line());
             });
         } else if (action == Action.CONFLICT && !skipExisting && conflictsShown < CONFLICTS_SHOWN_MAX) {
             conflictsShown++;
@@ -261,13 +261,13 @@ public final class ImportCommand extends ClientCommand {
                 + " unchanged, " + Progress.number(skipped) + " skipped"
                 + (conflicts > 0 ? ", " + Progress.number(conflicts) + " in conflict" : "");
         print(text, json -> {
-            json.writeStringField("format", file.format());
-            json.writeBooleanField("dryRun", dryRun);
-            json.writeNumberField("created", pass.count(Action.CREATE));
-            json.writeNumberField("overwritten", pass.overwritten());
-            json.writeNumberField("unchanged", pass.count(Action.UNCHANGED));
-            json.writeNumberField("skipped", skipped);
-            json.writeNumberField("conflicts", conflicts);
+            json.writeStringProperty("format", file.format());
+            json.writeBooleanProperty("dryRun", dryRun);
+            json.writeNumberProperty("created", pass.count(Action.CREATE));
+            json.writeNumberProperty("overwritten", pass.overwritten());
+            json.writeNumberProperty("unchanged", pass.count(Action.UNCHANGED));
+            json.writeNumberProperty("skipped", skipped);
+            json.writeNumberProperty("conflicts", conflicts);
         });
     }
 

@@ -1,10 +1,6 @@
 package io.balsa.cli.transfer;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.base.json.SyntaxErrors;
 import io.balsa.cli.support.Progress;
 import io.balsa.kv.Key;
@@ -17,6 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Consumer;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.core.json.JsonFactory;
 
 /** The entries to import from a file in any supported format, validated and kept in a {@link Spool}. */
 final class ImportFile implements Closeable {
@@ -28,7 +32,7 @@ final class ImportFile implements Closeable {
     private static final String NOT_TEXT =
             "this is not UTF-8 text; save the file as UTF-8, and check that it is not truncated";
 
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = JsonFactories.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
@@ -60,11 +64,11 @@ final class ImportFile implements Closeable {
      * @throws InvalidFileException at the first problem
      */
     void load(InputStream bytes) throws IOException {
-        try (JsonParser json = JSON.createParser(ImportText.of(Compression.reject(bytes)))) {
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), ImportText.of(Compression.reject(bytes)))) {
             JsonInput in = new JsonInput(json);
             try {
                 parse(in);
-            } catch (JsonProcessingException syntax) {
+            } catch (StreamReadException | StreamConstraintsException syntax) {
                 String problem = SyntaxErrors.describe(syntax);
                 if (problem.contains("CTRL-CHAR, code 0)")) { // See ImportText.
                     throw in.invalid(NOT_TEXT);
@@ -74,6 +78,8 @@ final class ImportFile implements Closeable {
                                 ? "the file is truncated: it ends inside a JSON value"
                                 : "invalid JSON: " + problem);
             }
+        } catch (JacksonIOException unreadable) {
+            throw unreadable.getCause();
         } catch (CharConversionException unsupportedEncoding) {
             throw new InvalidFileException("line 1: " + NOT_TEXT);
         }
@@ -103,7 +109,7 @@ final class ImportFile implements Closeable {
         }
     }
 
-    private static void readOpeningBracket(JsonInput in) throws IOException {
+    private static void readOpeningBracket(JsonInput in) {
         try {
             JsonToken first = in.next();
             if (first == null) {
@@ -112,7 +118,7 @@ final class ImportFile implements Closeable {
             if (!first.isStructStart()) {
                 throw in.invalid(NOT_JSON);
             }
-        } catch (JsonProcessingException text) {
+        } catch (StreamReadException | StreamConstraintsException text) {
             throw in.invalid(NOT_JSON);
         }
     }

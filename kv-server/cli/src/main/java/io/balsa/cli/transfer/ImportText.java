@@ -1,12 +1,6 @@
 package io.balsa.cli.transfer;
 
-import com.fasterxml.jackson.core.ErrorReportConfiguration;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamWriteConstraints;
-import com.fasterxml.jackson.core.io.ContentReference;
-import com.fasterxml.jackson.core.io.IOContext;
-import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
-import com.fasterxml.jackson.core.util.BufferRecycler;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -15,6 +9,15 @@ import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
+import tools.jackson.core.ErrorReportConfiguration;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonEncoding;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.io.ContentReference;
+import tools.jackson.core.io.IOContext;
+import tools.jackson.core.json.ByteSourceJsonBootstrapper;
+import tools.jackson.core.util.BufferRecycler;
 
 /**
  * The text of an imported file. Jackson detects the encoding, but the JDK decodes it, because Jackson accepts overlong
@@ -39,21 +42,29 @@ final class ImportText extends Reader {
         byte[] first = file.readNBytes(DETECTED_BYTES);
         PushbackInputStream all = new PushbackInputStream(file, DETECTED_BYTES);
         all.unread(first);
+        CharsetDecoder decoder = encoding(first)
+                .newDecoder()
+                .onMalformedInput(CodingErrorAction.REPLACE)
+                .replaceWith("\0");
+        return new ImportText(new InputStreamReader(all, decoder));
+    }
+
+    private static Charset encoding(byte[] first) throws CharConversionException {
         IOContext context = new IOContext(
                 StreamReadConstraints.defaults(),
                 StreamWriteConstraints.defaults(),
                 ErrorReportConfiguration.defaults(),
                 new BufferRecycler(),
                 ContentReference.unknown(),
-                false);
-        String encoding = new ByteSourceJsonBootstrapper(context, first, 0, first.length)
-                .detectEncoding()
-                .getJavaName();
-        CharsetDecoder decoder = Charset.forName(encoding)
-                .newDecoder()
-                .onMalformedInput(CodingErrorAction.REPLACE)
-                .replaceWith("\0");
-        return new ImportText(new InputStreamReader(all, decoder));
+                false,
+                JsonEncoding.UTF8);
+        try {
+            return Charset.forName(new ByteSourceJsonBootstrapper(context, first, 0, first.length)
+                    .detectEncoding()
+                    .getJavaName());
+        } catch (JacksonException unsupported) {
+            throw new CharConversionException(unsupported.getOriginalMessage());
+        }
     }
 
     /** Turns a byte-order mark into a space at the start of any line, because the file may be a concatenation. */

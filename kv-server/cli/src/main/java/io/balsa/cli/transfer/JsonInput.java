@@ -1,11 +1,10 @@
 package io.balsa.cli.transfer;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.internal.support.Utf8;
-import java.io.IOException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** The token stream of an imported file, with the typed reads and error positions that all formats share. */
 final class JsonInput {
@@ -18,14 +17,14 @@ final class JsonInput {
 
     /** Returns the next token, or null at the end of the file. */
     @Nullable
-    JsonToken next() throws IOException {
+    JsonToken next() {
         return json.nextToken();
     }
 
     /** Advances to the value of the current object's next field and returns its name, or null after the last field. */
     @Nullable
-    String nextField() throws IOException {
-        String name = json.nextFieldName();
+    String nextField() {
+        String name = json.nextName();
         if (name != null) {
             json.nextToken();
         }
@@ -42,7 +41,7 @@ final class JsonInput {
         }
     }
 
-    void skipValue() throws IOException {
+    void skipValue() {
         json.skipChildren();
     }
 
@@ -56,14 +55,14 @@ final class JsonInput {
         return new Entry.Position(line, entries);
     }
 
-    String string() throws IOException {
+    String string() {
         if (!isAt(JsonToken.VALUE_STRING)) {
             throw invalid(field() + " must be a string");
         }
-        return json.getText();
+        return json.getString();
     }
 
-    byte[] utf8() throws IOException {
+    byte[] utf8() {
         char[] text = string().toCharArray();
         byte[] bytes = Utf8.encode(text, 0, text.length);
         if (bytes == null) {
@@ -73,7 +72,7 @@ final class JsonInput {
     }
 
     /** Decodes a base64 string. Go programs write null for no bytes. */
-    byte[] base64() throws IOException {
+    byte[] base64() {
         if (isAt(JsonToken.VALUE_NULL)) {
             return new byte[0];
         }
@@ -85,8 +84,8 @@ final class JsonInput {
     }
 
     /** Returns the digits of an integer of any size. Protocol Buffers write 64-bit numbers as strings. */
-    String integer() throws IOException {
-        String text = json.getText();
+    String integer() {
+        String text = json.getString();
         if (!isAt(JsonToken.VALUE_NUMBER_INT) && !(isAt(JsonToken.VALUE_STRING) && text.matches("-?[0-9]{1,20}"))) {
             throw invalid(field() + " must be an integer");
         }
@@ -94,13 +93,13 @@ final class JsonInput {
     }
 
     /** Returns a number in any notation, even if it is quoted. Skips any other value, and returns 0 for it. */
-    double numberOrZero() throws IOException {
-        String text = json.getText();
+    double numberOrZero() {
+        String text = json.getString();
         skipValue();
         return text.matches("-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?") ? Double.parseDouble(text) : 0;
     }
 
-    boolean isNonZero() throws IOException {
+    boolean isNonZero() {
         return !isAt(JsonToken.VALUE_NULL) && !integer().equals("0");
     }
 
@@ -114,7 +113,7 @@ final class JsonInput {
         return "line " + json.currentLocation().getLineNr() + (column > 0 ? ", column " + column : "");
     }
 
-    private String field() throws IOException {
+    private String field() {
         return "\"" + json.currentName() + "\"";
     }
 }

@@ -226,19 +226,19 @@ final class Migration {
                 + ", users: " + accounts.users().size() + ", roles: "
                 + accounts.roles().size();
         report.printer.print(text, json -> {
-            json.writeStringField("format", "etcd");
-            json.writeBooleanField("dryRun", dryRun);
-            json.writeNumberField("created", plan.created);
-            json.writeNumberField("overwritten", plan.overwritten);
-            json.writeNumberField("deleted", report.count(Kind.DELETE));
-            json.writeNumberField("unchanged", plan.unchanged);
-            json.writeNumberField("skipped", skipped);
-            json.writeNumberField("conflicts", report.count(Kind.CONFLICT));
-            json.writeNumberField("bytes", plan.bytes);
-            json.writeNumberField("leases", snapshot.leases().size());
-            json.writeNumberField("users", accounts.users().size());
-            json.writeNumberField("roles", accounts.roles().size());
-            json.writeNumberField("sourceRevision", snapshot.revision());
+            json.writeStringProperty("format", "etcd");
+            json.writeBooleanProperty("dryRun", dryRun);
+            json.writeNumberProperty("created", plan.created);
+            json.writeNumberProperty("overwritten", plan.overwritten);
+            json.writeNumberProperty("deleted", report.count(Kind.DELETE));
+            json.writeNumberProperty("unchanged", plan.unchanged);
+            json.writeNumberProperty("skipped", skipped);
+            json.writeNumberProperty("conflicts", report.count(Kind.CONFLICT));
+            json.writeNumberProperty("bytes", plan.bytes);
+            json.writeNumberProperty("leases", snapshot.leases().size());
+            json.writeNumberProperty("users", accounts.users().size());
+            json.writeNumberProperty("roles", accounts.roles().size());
+            json.writeNumberProperty("sourceRevision", snapshot.revision());
         });
     }
 

@@ -75,9 +75,9 @@ final class MigrationReport {
     void add(Kind kind, String subject, String detail) throws IOException {
         if (counts.merge(kind, 1L, Long::sum) <= SHOWN_MAX || dryRun || !kind.isAbridged) {
             printer.print(ExitCodes.oneLine(String.format("%-11s  %s: %s", Json.word(kind), subject, detail)), json -> {
-                json.writeStringField("finding", Json.word(kind));
-                json.writeStringField("subject", subject);
-                json.writeStringField("detail", detail);
+                json.writeStringProperty("finding", Json.word(kind));
+                json.writeStringProperty("subject", subject);
+                json.writeStringProperty("detail", detail);
             });
         }
     }

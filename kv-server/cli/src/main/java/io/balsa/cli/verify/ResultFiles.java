@@ -1,6 +1,5 @@
 package io.balsa.cli.verify;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.Json;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Locale;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Writes the files of a run: {@code report.txt} with the printed report, {@code history.jsonl} with every operation on
@@ -52,37 +52,37 @@ final class ResultFiles {
         return new PrintWriter(Files.newBufferedWriter(directory.resolve(name)));
     }
 
-    private static void write(JsonGenerator json, Operation operation) throws IOException {
-        json.writeNumberField("id", operation.id());
-        json.writeNumberField("client", operation.client());
-        json.writeNumberField("invokedAt", operation.invokedAt());
+    private static void write(JsonGenerator json, Operation operation) {
+        json.writeNumberProperty("id", operation.id());
+        json.writeNumberProperty("client", operation.client());
+        json.writeNumberProperty("invokedAt", operation.invokedAt());
         if (operation.completedAt() != Long.MAX_VALUE) {
-            json.writeNumberField("completedAt", operation.completedAt());
+            json.writeNumberProperty("completedAt", operation.completedAt());
         }
-        json.writeNumberField("millis", operation.invokedMillis());
-        json.writeStringField("operation", operation.kind().name().toLowerCase(Locale.ROOT));
-        json.writeStringField("key", operation.key().toString());
+        json.writeNumberProperty("millis", operation.invokedMillis());
+        json.writeStringProperty("operation", operation.kind().name().toLowerCase(Locale.ROOT));
+        json.writeStringProperty("key", operation.key().toString());
         if (operation.kind() == Operation.Kind.PUT) {
-            json.writeStringField("value", text(operation.value()));
+            json.writeStringProperty("value", text(operation.value()));
             if (operation.precondition() instanceof Precondition.ModRevision changed) {
-                json.writeNumberField("ifModRevision", changed.expected());
+                json.writeNumberProperty("ifModRevision", changed.expected());
             } else if (operation.precondition() == Precondition.ABSENT) {
-                json.writeBooleanField("ifAbsent", true);
+                json.writeBooleanProperty("ifAbsent", true);
             }
         }
-        json.writeStringField("end", operation.completion().name().toLowerCase(Locale.ROOT));
+        json.writeStringProperty("end", operation.completion().name().toLowerCase(Locale.ROOT));
         KeyValue seen = operation.read() == null ? null : operation.read().keyValue();
         if (seen != null) {
-            json.writeStringField("found", text(seen.value()));
-            json.writeNumberField("version", seen.version());
-            json.writeNumberField("createRevision", seen.createRevision());
-            json.writeNumberField("modRevision", seen.modRevision());
+            json.writeStringProperty("found", text(seen.value()));
+            json.writeNumberProperty("version", seen.version());
+            json.writeNumberProperty("createRevision", seen.createRevision());
+            json.writeNumberProperty("modRevision", seen.modRevision());
         } else if (operation.outcome() instanceof Outcome.Written written) {
-            json.writeNumberField("version", written.version());
-            json.writeNumberField("createRevision", written.createRevision());
-            json.writeNumberField("modRevision", written.revision());
+            json.writeNumberProperty("version", written.version());
+            json.writeNumberProperty("createRevision", written.createRevision());
+            json.writeNumberProperty("modRevision", written.revision());
         } else if (operation.outcome() instanceof Outcome.PreconditionFailed conflict) {
-            json.writeNumberField("conflictsWith", conflict.modRevision());
+            json.writeNumberProperty("conflictsWith", conflict.modRevision());
         }
     }
 
@@ -90,14 +90,14 @@ final class ResultFiles {
         return StandardCharsets.UTF_8.decode(value.duplicate()).toString();
     }
 
-    private static void write(JsonGenerator json, LockHold hold) throws IOException {
-        json.writeStringField("lock", hold.lock());
-        json.writeNumberField("client", hold.client());
-        json.writeNumberField("fence", hold.fence());
-        json.writeNumberField("askedMicros", hold.requestedNanos() / 1_000);
-        json.writeNumberField("gotMicros", hold.acquiredNanos() / 1_000);
-        json.writeNumberField("gaveMicros", hold.heldUntilNanos() / 1_000);
-        json.writeArrayFieldStart("writes");
+    private static void write(JsonGenerator json, LockHold hold) {
+        json.writeStringProperty("lock", hold.lock());
+        json.writeNumberProperty("client", hold.client());
+        json.writeNumberProperty("fence", hold.fence());
+        json.writeNumberProperty("askedMicros", hold.requestedNanos() / 1_000);
+        json.writeNumberProperty("gotMicros", hold.acquiredNanos() / 1_000);
+        json.writeNumberProperty("gaveMicros", hold.heldUntilNanos() / 1_000);
+        json.writeArrayPropertyStart("writes");
         for (long revision : hold.writes()) {
             json.writeNumber(revision);
         }

@@ -1,13 +1,12 @@
 package io.balsa.cli.verify;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.balsa.cli.support.Json;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import tools.jackson.core.JsonGenerator;
 
 /** Formats the results of a run as text or JSON. */
 record Summary(VerifyResult result, Progress progress, FaultInjector faults) {
@@ -61,23 +60,23 @@ record Summary(VerifyResult result, Progress progress, FaultInjector faults) {
         return count == 1 ? "once" : count + " times";
     }
 
-    void write(JsonGenerator json) throws IOException {
-        json.writeStringField("verdict", result.verdict().word());
+    void write(JsonGenerator json) {
+        json.writeStringProperty("verdict", result.verdict().word());
         Json.strings(json, "violations", result.violations());
         Json.strings(json, "doubts", result.doubts());
-        json.writeNumberField("reads", progress.done(Progress.Kind.READ));
-        json.writeNumberField("writes", progress.done(Progress.Kind.WRITE));
-        json.writeNumberField("compareAndSets", progress.done(Progress.Kind.COMPARE_AND_SET));
-        json.writeNumberField("locksHeld", progress.done(Progress.Kind.LOCK));
-        json.writeNumberField("transfers", faults.transfers());
-        json.writeObjectFieldStart("hook");
+        json.writeNumberProperty("reads", progress.done(Progress.Kind.READ));
+        json.writeNumberProperty("writes", progress.done(Progress.Kind.WRITE));
+        json.writeNumberProperty("compareAndSets", progress.done(Progress.Kind.COMPARE_AND_SET));
+        json.writeNumberProperty("locksHeld", progress.done(Progress.Kind.LOCK));
+        json.writeNumberProperty("transfers", faults.transfers());
+        json.writeObjectPropertyStart("hook");
         for (Map.Entry<String, Integer> action : faults.done().entrySet()) {
-            json.writeNumberField(action.getKey(), action.getValue());
+            json.writeNumberProperty(action.getKey(), action.getValue());
         }
         json.writeEndObject();
-        json.writeObjectFieldStart("failed");
+        json.writeObjectPropertyStart("failed");
         for (Map.Entry<String, LongAdder> failure : progress.failures().entrySet()) {
-            json.writeNumberField(failure.getKey(), failure.getValue().sum());
+            json.writeNumberProperty(failure.getKey(), failure.getValue().sum());
         }
         json.writeEndObject();
         Json.strings(json, "troubles", faults.warnings());

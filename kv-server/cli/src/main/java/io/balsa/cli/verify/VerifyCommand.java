@@ -175,7 +175,7 @@ public final class VerifyCommand extends ClusterCommand {
         if (json || options.json()) {
             Json.line(out(), document -> {
                 summary.write(document);
-                document.writeStringField("report", written);
+                document.writeStringProperty("report", written);
             });
         } else {
             out().print(summary.text());

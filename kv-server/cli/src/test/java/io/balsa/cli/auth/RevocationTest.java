@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.cli.Balsa;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.testkit.LocalNode;
@@ -40,6 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Tokens, permissions and the audit log of a real server, through the command line and HTTP. */
 @Timeout(300)
@@ -138,7 +138,8 @@ final class RevocationTest {
             for (String line : Files.readAllLines(server.data.resolve("audit.log"))) {
                 JsonNode entry = mapper.readTree(line);
                 List.of("status", "who", "what", "on")
-                        .forEach(field -> all.append(entry.path(field).asText()).append(' '));
+                        .forEach(field ->
+                                all.append(entry.path(field).asString()).append(' '));
             }
             assertThat(all).contains(entries);
         });
@@ -204,8 +205,8 @@ final class RevocationTest {
         JsonNode page = json(request(ben, "GET /v1/leases?limit=1", ""));
         assertThat(page.path("items")).isEmpty();
         page = json(request(
-                ben, "GET /v1/leases?limit=1&cursor=" + page.path("cursor").asText(), ""));
-        assertThat(page.findValuesAsText("owner")).containsExactly("ben");
+                ben, "GET /v1/leases?limit=1&cursor=" + page.path("cursor").asString(), ""));
+        assertThat(page.findValuesAsString("owner")).containsExactly("ben");
         assertThat(page.path("more").asBoolean()).isFalse();
 
         var waiting = http.sendAsync(
@@ -247,7 +248,7 @@ final class RevocationTest {
         assertThat(balsa("lease list")).doesNotContainPattern("(?m)^" + (held + 1) + " ");
         assertThat(List.of(keyed.get(), polled.get(), foreign.get())).containsExactly(401, 403, 401);
         assertThat(status(ann, poll + next, "")).isEqualTo(403);
-        assertThat(json(request(OPERATOR, "GET /v1/leases", "")).findValuesAsText("lease"))
+        assertThat(json(request(OPERATOR, "GET /v1/leases", "")).findValuesAsString("lease"))
                 .containsExactly(Long.toString(next));
     }
 
@@ -282,7 +283,7 @@ final class RevocationTest {
         String old = user("ann", "--grant lock:job");
         String rotated = json(request(OPERATOR, "POST /v1/users/ann/tokens", ""))
                 .path("token")
-                .asText();
+                .asString();
         long held =
                 json(request(OPERATOR, "POST /v1/locks/job", TTL)).path("fence").asLong();
         long entry = json(request(old, "POST /v1/locks/job?queue", TTL))
@@ -321,7 +322,7 @@ final class RevocationTest {
         balsa("token new app --label Büro --ttl 30d");
         assertThat(balsa("token list app --output json"))
                 .containsPattern("Büro\",\"created\":\"20.*Z\",\"expires\":\"20");
-        assertThat(json(request(app, "GET /v1/kv/pay%2F1", "")).path("detail").asText())
+        assertThat(json(request(app, "GET /v1/kv/pay%2F1", "")).path("detail").asString())
                 .contains("'app'", "'read'");
         status(app, "PUT /v1/kv?key=pay/2", "x");
         status(app, "GET /v1/kv?prefix=pay/", "");
@@ -355,7 +356,7 @@ final class RevocationTest {
                 "403 backup DELETE /v1/users/{name} app",
                 "403 app GET /v1/watch prefix=app/",
                 "delete expired token " + Tokens.id(Tokens.credential(brief)));
-        assertThat(json(request(brief, "GET /v1/kv/app/1", "")).path("detail").asText())
+        assertThat(json(request(brief, "GET /v1/kv/app/1", "")).path("detail").asString())
                 .contains("has expired");
     }
 }

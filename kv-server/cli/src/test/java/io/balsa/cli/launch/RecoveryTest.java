@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
 import io.balsa.storage.datadir.IncompleteMarker;
@@ -34,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Restore and recovery, as seen by clients of the lost cluster and by servers that join the new one. */
 @Timeout(400)
@@ -229,7 +229,7 @@ final class RecoveryTest {
 
         restore(0, backup, "restored");
         n1.start("restored");
-        assertThat(n1.get(path).path("value").asText()).isEqualTo("kept");
+        assertThat(n1.get(path).path("value").asString()).isEqualTo("kept");
         assertThat(n1.get("/v1/status").findValue("commandVersion").asInt()).isEqualTo(10);
         n2.start("n2", "--join");
         eventually(() -> n1.add(n2).statusCode() == 201);
@@ -296,8 +296,8 @@ final class RecoveryTest {
 
         run(0, new RecoverCommand(), dataDir("n2"), "--raft=" + n2.raft, "--yes");
         n2.start("n2");
-        assertThat(n2.get("/v1/kv/kept").path("value").asText()).isEqualTo("x");
-        assertThat(lock(n2, "A").path("code").asText()).isEqualTo("lease_not_found");
+        assertThat(n2.get("/v1/kv/kept").path("value").asString()).isEqualTo("x");
+        assertThat(lock(n2, "A").path("code").asString()).isEqualTo("lease_not_found");
         Work next = work(n2, "C");
         assertSuperseded(n2, known, next);
         assertSuperseded(n2, lost, next);
@@ -348,7 +348,7 @@ final class RecoveryTest {
         n1.start("n1");
         eventually(() -> n1.add(n2).statusCode() == 201);
         assertCatchesUp(n2, n1);
-        assertThat(n3.get("/version").path("clusterId").asText()).isEqualTo("balsa");
+        assertThat(n3.get("/version").path("clusterId").asString()).isEqualTo("balsa");
     }
 
     @Test

@@ -10,8 +10,6 @@ import ch.qos.logback.classic.spi.Configurator.ExecutionStatus;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.base.logging.JsonLogRecord;
 import io.balsa.base.logging.Logging;
 import io.balsa.cli.Balsa;
@@ -21,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What {@code balsa server} leaves out to start sooner must not show. */
 final class ServerCommandTest {
@@ -85,8 +85,8 @@ final class ServerCommandTest {
                 "here", logger, Level.WARN, "key {}", new IOException("full"), new Object[] {"\"a\"\nü"}));
         assertThat(line).hasLineCount(1).endsWith("\n");
         JsonNode record = new ObjectMapper().readTree(line);
-        assertThat(record.get("message").asText()).isEqualTo("key \"a\"\nü");
-        assertThat(record.get("exception").asText()).contains("IOException: full", "\tat ");
+        assertThat(record.get("message").asString()).isEqualTo("key \"a\"\nü");
+        assertThat(record.get("exception").asString()).contains("IOException: full", "\tat ");
     }
 
     @Test

@@ -3,8 +3,6 @@ package io.balsa.report.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.cli.Balsa;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.Right;
@@ -26,6 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Explains lost locks on three real servers with authentication. */
 @Tag("slow")
@@ -53,12 +53,12 @@ final class LockHistoryClusterTest {
             Files.writeString(directory.resolve("token"), token);
 
             JsonNode before = history(n2);
-            assertThat(before.findValuesAsText("state"))
+            assertThat(before.findValuesAsString("state"))
                     .containsExactly("held", "expired", "revoked", "revoked", "released");
-            assertThat(before.findValuesAsText("endedBy"))
+            assertThat(before.findValuesAsString("endedBy"))
                     .containsExactly("null", "null", "operator", "operator", "app");
-            assertThat(before.findValuesAsText("user")).containsOnly("app");
-            assertThat(before.findValuesAsText("start")).doesNotContain("null");
+            assertThat(before.findValuesAsString("user")).containsOnly("app");
+            assertThat(before.findValuesAsString("start")).doesNotContain("null");
             await().atMost(LocalNode.WAIT_MAX)
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(Files.readAllLines(n2.data.resolve("audit.log")))
@@ -66,16 +66,16 @@ final class LockHistoryClusterTest {
                             .extracting(line -> new ObjectMapper()
                                     .readTree(line)
                                     .path("what")
-                                    .asText())
+                                    .asString())
                             .containsExactly("revoke lock", "revoke lock", "revoke lease"));
 
             n1.kill();
             assertThat(history(n1, n2)).isEqualTo(before);
             n1.start(peers);
             n1.awaitReady();
-            assertThat(history(n1).findValuesAsText("state"))
+            assertThat(history(n1).findValuesAsString("state"))
                     .as("replayed")
-                    .isEqualTo(before.findValuesAsText("state"));
+                    .isEqualTo(before.findValuesAsString("state"));
 
             for (LocalNode node : List.of(n1, n2, n3)) {
                 node.stop();
@@ -90,7 +90,7 @@ final class LockHistoryClusterTest {
     private static String endHoldsInEveryWay(LocalNode leader) throws Exception {
         String operator = call(leader, "", "PUT", "/v1/access", "{\"enabled\":true}")
                 .path("token")
-                .asText();
+                .asString();
         String app;
         try (BalsaClient client = leader.client().token(operator).build()) {
             client.access().putRole(Role.named("app").with("app/", Right.LOCK));

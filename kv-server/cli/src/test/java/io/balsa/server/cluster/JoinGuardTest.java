@@ -2,8 +2,6 @@ package io.balsa.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
 import java.net.URI;
@@ -19,6 +17,8 @@ import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** A server that waits to be added rejects every documented request that needs a cluster, without waiting for one. */
 final class JoinGuardTest {

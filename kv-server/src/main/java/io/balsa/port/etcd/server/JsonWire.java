@@ -3,6 +3,7 @@ package io.balsa.port.etcd.server;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.balsa.base.json.JsonLine;
 import io.balsa.etcd.proto.HealthResponse;
 import io.balsa.etcd.proto.TextResponse;
 import io.balsa.port.etcd.rpc.Method;
@@ -15,7 +16,6 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
@@ -129,15 +129,29 @@ final class JsonWire implements Wire {
         } else if (!streams) {
             return response.reset(HTTP2_INTERNAL_ERROR); // A part of the response has been sent with the status 200.
         }
-        JsonObject status = new JsonObject().put("code", error.code().number).put("message", error.message());
-        if (!streams) {
-            return response.end(status.put("error", error.message()).toBuffer());
-        }
-        status.put("grpc_code", error.code().number)
-                .put("http_code", error.code().httpStatus)
-                .put(
-                        "http_status",
-                        HttpResponseStatus.valueOf(error.code().httpStatus).reasonPhrase());
-        return response.end(new JsonObject().put("error", status).toBuffer().appendString("\n"));
+        return response.end(streams ? streamError(error) : unaryError(error));
+    }
+
+    private static String unaryError(RpcError error) {
+        return JsonLine.of(json -> {
+            json.writeNumberProperty("code", error.code().number);
+            json.writeStringProperty("message", error.message());
+            json.writeStringProperty("error", error.message());
+        });
+    }
+
+    private static String streamError(RpcError error) {
+        StatusCode code = error.code();
+        String line = JsonLine.of(json -> {
+            json.writeObjectPropertyStart("error");
+            json.writeNumberProperty("code", code.number);
+            json.writeStringProperty("message", error.message());
+            json.writeNumberProperty("grpc_code", code.number);
+            json.writeNumberProperty("http_code", code.httpStatus);
+            json.writeStringProperty(
+                    "http_status", HttpResponseStatus.valueOf(code.httpStatus).reasonPhrase());
+            json.writeEndObject();
+        });
+        return line + "\n";
     }
 }

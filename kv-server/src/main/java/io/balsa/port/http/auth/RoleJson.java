@@ -1,11 +1,6 @@
 package io.balsa.port.http.auth;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.base.json.SyntaxErrors;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -15,12 +10,16 @@ import io.balsa.port.http.server.JsonText;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import java.io.CharConversionException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Reads and writes roles and users as JSON. Unknown input is rejected, so that a misspelled permission is not silently
@@ -37,10 +36,9 @@ final class RoleJson {
      */
     private static final String KEY_SUFFIX = "\0(exact key)";
 
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = JsonFactories.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(8).build())
+            .streamReadConstraints(JsonFactories.limits().maxNestingDepth(8).build())
             .build();
 
     private final JsonParser json;
@@ -52,7 +50,7 @@ final class RoleJson {
     }
 
     private interface Reading<T> {
-        T read(RoleJson json) throws IOException;
+        T read(RoleJson json);
     }
 
     /** Parses a role. Throws {@link Refused} if it is invalid. */
@@ -74,21 +72,19 @@ final class RoleJson {
                 throw json.bad();
             }
             return read;
-        } catch (JsonProcessingException notJson) {
+        } catch (JacksonException notJson) {
             throw new Refused(Problem.badRequest("the body is not valid JSON: " + SyntaxErrors.describe(notJson)));
         } catch (CharConversionException notText) {
             throw new Refused(Problem.badRequest("the body is not valid UTF-8"));
         } catch (IllegalArgumentException beyondLimits) {
             throw new Refused(Problem.badRequest(String.valueOf(beyondLimits.getMessage())));
-        } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 
-    private Role role(String name) throws IOException {
+    private Role role(String name) {
         List<Role.Grant> grants = new ArrayList<>();
         Role.ClusterPermission cluster = Role.ClusterPermission.NOTHING;
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             switch (json.currentName()) {
                 case "grants" -> {
                     expect(JsonToken.START_ARRAY);
@@ -103,7 +99,7 @@ final class RoleJson {
         return new Role(name, grants, cluster);
     }
 
-    private Role.ClusterPermission cluster() throws IOException {
+    private Role.ClusterPermission cluster() {
         if (json.nextToken() == JsonToken.VALUE_NULL) {
             return Role.ClusterPermission.NOTHING;
         }
@@ -115,13 +111,13 @@ final class RoleJson {
         };
     }
 
-    private Role.Grant grant() throws IOException {
+    private Role.Grant grant() {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             throw bad();
         }
         KeyRange keys = null;
         int rights = 0;
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             switch (json.currentName()) {
                 case "prefix", "key" -> {
                     String suffix = json.currentName().equals("key") ? KEY_SUFFIX : "";
@@ -166,9 +162,9 @@ final class RoleJson {
         return right.name().toLowerCase(Locale.ROOT);
     }
 
-    private List<String> user() throws IOException {
+    private List<String> user() {
         List<String> roles = null;
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             if (!json.currentName().equals("roles")) {
                 throw bad();
             }
@@ -180,7 +176,7 @@ final class RoleJson {
         return roles;
     }
 
-    private List<String> texts() throws IOException {
+    private List<String> texts() {
         expect(JsonToken.START_ARRAY);
         List<String> texts = new ArrayList<>();
         while (json.nextToken() != JsonToken.END_ARRAY) {
@@ -189,14 +185,14 @@ final class RoleJson {
         return texts;
     }
 
-    private String text() throws IOException {
+    private String text() {
         if (json.currentToken() != JsonToken.VALUE_STRING) {
             throw bad();
         }
-        return json.getText();
+        return json.getString();
     }
 
-    private void expect(JsonToken token) throws IOException {
+    private void expect(JsonToken token) {
         if (json.nextToken() != token) {
             throw bad();
         }

@@ -1,7 +1,5 @@
 package io.balsa.port.http.batch;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.client.internal.support.Utf8;
 import io.balsa.kv.Command;
 import io.balsa.kv.IdempotencyKey;
@@ -18,7 +16,6 @@ import io.balsa.port.http.support.FencingTokens;
 import io.balsa.port.http.support.IdempotencyKeys;
 import io.balsa.port.http.support.LeaseParameters;
 import io.balsa.port.http.support.WriteIds;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -26,6 +23,8 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Builds a batch operation from JSON or binary fields in any order, and is reused for the next one. Encodes the JSON
@@ -133,7 +132,7 @@ final class BatchOperationBuilder {
 
     /** Reads the parser's current value. Returns an error message ("must be …"), or null if the value is valid. */
     @Nullable
-    String read(Member member, JsonParser json) throws IOException {
+    String read(Member member, JsonParser json) {
         JsonToken token = json.currentToken();
         if (member == Member.IF_MATCH) {
             ifMatch = condition(json);
@@ -159,17 +158,17 @@ final class BatchOperationBuilder {
             }
             case IDEMPOTENCY_KEY -> idempotencyKey = text(json);
             case WRITE_ID -> {
-                writeId = WriteIds.parse(json.getText());
+                writeId = WriteIds.parse(json.getString());
                 return writeId == null ? WriteIds.FORMAT : null;
             }
-            case TTL -> ttl = json.getText();
-            case FENCE -> fence = json.getText();
+            case TTL -> ttl = json.getString();
+            case FENCE -> fence = json.getString();
             case ENCODING -> {
-                base64 = json.getText().equals("base64");
-                return base64 || json.getText().equals("utf8") ? null : "must be \"utf8\" or \"base64\"";
+                base64 = json.getString().equals("base64");
+                return base64 || json.getString().equals("utf8") ? null : "must be \"utf8\" or \"base64\"";
             }
             default -> {
-                return readOp(json.getText());
+                return readOp(json.getString());
             }
         }
         return null;
@@ -234,16 +233,16 @@ final class BatchOperationBuilder {
         };
     }
 
-    private static byte @Nullable [] text(JsonParser json) throws IOException {
-        return Utf8.encode(json.getTextCharacters(), json.getTextOffset(), json.getTextLength());
+    private static byte @Nullable [] text(JsonParser json) {
+        return Utf8.encode(json.getStringCharacters(), json.getStringOffset(), json.getStringLength());
     }
 
-    private @Nullable Precondition condition(JsonParser json) throws IOException {
+    private @Nullable Precondition condition(JsonParser json) {
         if (json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
             return condition(json.getLongValue());
         }
-        boolean any =
-                json.currentToken() == JsonToken.VALUE_STRING && json.getText().equals("*");
+        boolean any = json.currentToken() == JsonToken.VALUE_STRING
+                && json.getString().equals("*");
         return any ? Precondition.PRESENT : null;
     }
 

@@ -1,21 +1,20 @@
 package io.balsa.port.http.batch;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.base.json.SyntaxErrors;
 import io.balsa.port.http.server.JsonText;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.support.Problems;
 import java.io.CharConversionException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses the JSON of a batch. A structural error rejects the entire batch with {@link Refused}. An operation that is
@@ -23,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchReader {
     private static final int DEPTH_MAX = 32;
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
+    private static final JsonFactory JSON = JsonFactories.builder()
+            .streamReadConstraints(JsonFactories.limits()
                     .maxNestingDepth(DEPTH_MAX)
                     .maxStringLength(BatchService.BYTES_MAX)
                     .build())
@@ -40,25 +39,23 @@ public final class BatchReader {
     static List<BatchOperation> read(ByteBuffer body) {
         try (JsonParser json = parser(body)) {
             return new BatchReader(json).document();
-        } catch (JsonProcessingException notJson) {
+        } catch (JacksonException notJson) {
             throw bad("the body is not valid JSON: " + SyntaxErrors.describe(notJson));
         } catch (CharConversionException notText) {
             throw bad("the body is not valid UTF-8");
-        } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 
-    public static JsonParser parser(ByteBuffer body) throws IOException {
+    public static JsonParser parser(ByteBuffer body) throws CharConversionException {
         return JsonText.parser(JSON, body);
     }
 
-    private List<BatchOperation> document() throws IOException {
+    private List<BatchOperation> document() {
         if (json.nextToken() != JsonToken.START_OBJECT) {
             throw bad("the body must be a JSON object such as {\"operations\":[{\"op\":\"get\",\"key\":\"a\"}]}");
         }
         List<BatchOperation> operations = null;
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             if (!json.currentName().equals("operations")) {
                 throw bad(
                         "unknown field '" + Problems.truncated(json.currentName()) + "'; supported fields: operations");
@@ -77,7 +74,7 @@ public final class BatchReader {
         return operations;
     }
 
-    private List<BatchOperation> operations() throws IOException {
+    private List<BatchOperation> operations() {
         if (json.nextToken() != JsonToken.START_ARRAY) {
             throw bad("'operations' must be an array");
         }
@@ -96,12 +93,12 @@ public final class BatchReader {
     }
 
     /** Reads one operation into the builder. Returns a message for a structural error, otherwise null. */
-    private @Nullable String operation() throws IOException {
+    private @Nullable String operation() {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             return "an operation must be an object";
         }
         builder.clear();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             BatchOperationBuilder.Member member = BatchOperationBuilder.Member.named(name);
             if (member == null) {

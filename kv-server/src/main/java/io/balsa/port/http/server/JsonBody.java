@@ -1,31 +1,29 @@
 package io.balsa.port.http.server;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import io.balsa.base.json.InvalidJsonException;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.base.json.JsonFields;
 import io.balsa.base.json.SyntaxErrors;
 import java.io.CharConversionException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses a small request body that is a flat JSON object, such as {@code {"id":"n4","promote":false}}. Rejects unknown
  * members, duplicate members and values of the wrong type.
  */
 public final class JsonBody {
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = JsonFactories.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(32).build())
+            .streamReadConstraints(JsonFactories.limits().maxNestingDepth(32).build())
             .build();
     private final JsonFields members;
     private final String hint;
@@ -54,12 +52,10 @@ public final class JsonBody {
             return new JsonBody(members, hint);
         } catch (InvalidJsonException invalid) {
             throw new Refused(Problem.badRequest(invalid.getMessage() + "; the body must be " + hint));
-        } catch (JsonProcessingException notJson) {
+        } catch (JacksonException notJson) {
             throw new Refused(Problem.badRequest("the body is not valid JSON: " + SyntaxErrors.describe(notJson)));
         } catch (CharConversionException notText) {
             throw new Refused(Problem.badRequest("the body is not valid UTF-8"));
-        } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 

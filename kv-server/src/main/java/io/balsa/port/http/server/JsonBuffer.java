@@ -1,25 +1,25 @@
 package io.balsa.port.http.server;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import io.balsa.base.json.JsonFactories;
 import io.balsa.base.platform.VertxInternals;
 import io.balsa.client.internal.support.Utf8;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /** Writes JSON into a byte array that is reused for each response. Owned by one event loop. */
 public final class JsonBuffer {
     private static final int KEPT_BYTES_MAX = 64 << 10;
-    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
+    private static final JsonFactory FACTORY = JsonFactories.builder()
             .rootValueSeparator("")
             .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
             .build();
@@ -30,34 +30,18 @@ public final class JsonBuffer {
         }
     }
 
-    private interface Step {
-        void run() throws IOException;
-    }
-
     private Bytes bytes = new Bytes();
     private JsonGenerator json = open(bytes);
 
     private static JsonGenerator open(Bytes bytes) {
-        try {
-            return FACTORY.createGenerator(bytes);
-        } catch (IOException impossible) {
-            throw new AssertionError(impossible);
-        }
-    }
-
-    private static void write(Step step) {
-        try {
-            step.run();
-        } catch (IOException misplaced) {
-            throw new IllegalStateException(misplaced);
-        }
+        return FACTORY.createGenerator(ObjectWriteContext.empty(), bytes);
     }
 
     /** Starts the next document. */
     public JsonBuffer clear() {
-        write(json::flush);
+        json.flush();
         bytes.reset();
-        if (capacityBytes() > KEPT_BYTES_MAX || !json.getOutputContext().inRoot()) {
+        if (capacityBytes() > KEPT_BYTES_MAX || !json.streamWriteContext().inRoot()) {
             bytes = new Bytes();
             json = open(bytes);
         }
@@ -70,7 +54,7 @@ public final class JsonBuffer {
 
     /** Returns a copy of the document, which is a single line, with an ASCII prefix and suffix. */
     public ByteBuffer between(String before, String after) {
-        write(json::flush);
+        json.flush();
         ByteBuffer copy = ByteBuffer.allocate(before.length() + bytes.size() + after.length());
         copy.put(before.getBytes(StandardCharsets.US_ASCII)).put(bytes.array(), 0, bytes.size());
         return copy.put(after.getBytes(StandardCharsets.US_ASCII)).flip();
@@ -78,14 +62,14 @@ public final class JsonBuffer {
 
     /** Returns a copy of the document, with a trailing newline for terminals. */
     Buffer toBuffer() {
-        write(json::flush);
+        json.flush();
         bytes.write('\n');
         return Buffer.buffer(bytes.size()).appendBytes(bytes.array(), 0, bytes.size());
     }
 
     /** Like {@link #toBuffer}, but shares the array of a large document, which {@link #clear} does not reuse. */
     ByteBuf toBody() {
-        write(json::flush);
+        json.flush();
         if (bytes.size() <= KEPT_BYTES_MAX) {
             return VertxInternals.bytesOf(toBuffer());
         }
@@ -94,31 +78,31 @@ public final class JsonBuffer {
     }
 
     public void beginObject() {
-        write(json::writeStartObject);
+        json.writeStartObject();
     }
 
     public void beginObject(String name) {
-        write(() -> json.writeObjectFieldStart(name));
+        json.writeObjectPropertyStart(name);
     }
 
     public void endObject() {
-        write(json::writeEndObject);
+        json.writeEndObject();
     }
 
     public void beginArray(String name) {
-        write(() -> json.writeArrayFieldStart(name));
+        json.writeArrayPropertyStart(name);
     }
 
     public void endArray() {
-        write(json::writeEndArray);
+        json.writeEndArray();
     }
 
     public void field(String name, long value) {
-        write(() -> json.writeNumberField(name, value));
+        json.writeNumberProperty(name, value);
     }
 
     public void field(String name, boolean value) {
-        write(() -> json.writeBooleanField(name, value));
+        json.writeBooleanProperty(name, value);
     }
 
     public void field(String name, String value) {
@@ -136,11 +120,11 @@ public final class JsonBuffer {
     }
 
     public void nullField(String name) {
-        write(() -> json.writeNullField(name));
+        json.writeNullProperty(name);
     }
 
     public void nullElement() {
-        write(json::writeNull);
+        json.writeNull();
     }
 
     /** Writes UTF-8 bytes as a string field, replacing malformed sequences. */
@@ -159,12 +143,12 @@ public final class JsonBuffer {
     }
 
     public void element(long value) {
-        write(() -> json.writeNumber(value));
+        json.writeNumber(value);
     }
 
     /** Writes an array element that is already encoded as JSON. */
     public void element(byte[] encoded) {
-        write(() -> json.writeRawValue(new String(encoded, StandardCharsets.UTF_8)));
+        json.writeRawValue(new String(encoded, StandardCharsets.UTF_8));
     }
 
     /** Writes the fields {@code value} and {@code encoding}: text if the bytes are UTF-8, otherwise base64. */
@@ -190,10 +174,10 @@ public final class JsonBuffer {
     }
 
     private void name(String name) {
-        write(() -> json.writeFieldName(name));
+        json.writeName(name);
     }
 
     private void text(byte[] utf8) {
-        write(() -> json.writeUTF8String(utf8, 0, utf8.length));
+        json.writeUTF8String(utf8, 0, utf8.length);
     }
 }

@@ -1,11 +1,11 @@
 package io.balsa.port.http.server;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.client.internal.support.Utf8;
 import java.io.CharConversionException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Validates a body's encoding before Jackson parses it. Jackson accepts overlong UTF-8 sequences, which would let a key
@@ -19,7 +19,7 @@ public final class JsonText {
      *
      * @throws CharConversionException if the body is not UTF-8
      */
-    public static JsonParser parser(JsonFactory json, ByteBuffer body) throws IOException {
+    public static JsonParser parser(JsonFactory json, ByteBuffer body) throws CharConversionException {
         byte[] bytes;
         int from = 0;
         int length = body.remaining();
@@ -35,6 +35,6 @@ public final class JsonText {
         if (startsWithNul || !Utf8.isValid(bytes, from, from + length)) {
             throw new CharConversionException();
         }
-        return json.createParser(bytes, from, length);
+        return json.createParser(ObjectReadContext.empty(), bytes, from, length);
     }
 }

@@ -1,8 +1,5 @@
 package io.balsa.port.http.txn;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import io.balsa.base.json.InvalidJsonException;
 import io.balsa.base.json.JsonFields;
 import io.balsa.base.json.SyntaxErrors;
@@ -13,7 +10,6 @@ import io.balsa.kv.KeyRange;
 import io.balsa.kv.RangeRead;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +18,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Parses and validates a transaction document. */
 public final class TxnParser {
@@ -54,17 +53,17 @@ public final class TxnParser {
     }
 
     /** Parses the entire input of {@code json} as one transaction. */
-    public static Command.Txn parse(JsonParser json, int valueBytesMax) throws IOException, InvalidJsonException {
+    public static Command.Txn parse(JsonParser json, int valueBytesMax) throws InvalidJsonException {
         try {
             return new TxnParser(json, valueBytesMax).document();
-        } catch (JsonProcessingException error) {
+        } catch (JacksonException error) {
             // Jackson gives no location when one of its own limits is exceeded.
             var location = Objects.requireNonNullElse(error.getLocation(), json.currentLocation());
             throw new InvalidJsonException(location.getLineNr(), "invalid JSON: " + SyntaxErrors.describe(error));
         }
     }
 
-    private Command.Txn document() throws IOException, InvalidJsonException {
+    private Command.Txn document() throws InvalidJsonException {
         if (json.nextToken() != JsonToken.START_OBJECT) {
             throw invalid("expected a JSON object such as " + EXAMPLE);
         }
@@ -72,7 +71,7 @@ public final class TxnParser {
         List<TxnOperation> then = List.of();
         List<TxnOperation> otherwise = List.of();
         Set<String> seen = new HashSet<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
+        while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
             if (!seen.add(name)) {
                 throw invalid("duplicate field '" + name + "'");
@@ -100,10 +99,10 @@ public final class TxnParser {
 
     /** Reads the array element that starts at the current token. */
     private interface EntryReader<T> {
-        T read(String position) throws IOException, InvalidJsonException;
+        T read(String position) throws InvalidJsonException;
     }
 
-    private <T> List<T> entries(String name, EntryReader<T> reader) throws IOException, InvalidJsonException {
+    private <T> List<T> entries(String name, EntryReader<T> reader) throws InvalidJsonException {
         if (json.nextToken() == JsonToken.VALUE_NULL) {
             return List.of(); // Go encodes an empty slice this way.
         }
@@ -121,7 +120,7 @@ public final class TxnParser {
         return entries;
     }
 
-    private TxnCondition condition(String position) throws IOException, InvalidJsonException {
+    private TxnCondition condition(String position) throws InvalidJsonException {
         JsonFields fields = new JsonFields(json, position, CONDITION_FIELDS);
         List<String> given = new ArrayList<>(COMPARISONS);
         given.removeIf(name -> !fields.has(name));
@@ -200,8 +199,8 @@ public final class TxnParser {
         return expected;
     }
 
-    private TxnOperation operation(String position) throws IOException, InvalidJsonException {
-        if (json.currentToken() != JsonToken.START_OBJECT || json.nextToken() != JsonToken.FIELD_NAME) {
+    private TxnOperation operation(String position) throws InvalidJsonException {
+        if (json.currentToken() != JsonToken.START_OBJECT || json.nextToken() != JsonToken.PROPERTY_NAME) {
             throw invalid(position + ": expected an operation such as {\"get\":{\"key\":\"a\"}}");
         }
         String name = json.currentName();

@@ -1,6 +1,5 @@
 package io.balsa.port.http.txn;
 
-import com.fasterxml.jackson.core.JsonParser;
 import io.balsa.base.json.InvalidJsonException;
 import io.balsa.kv.Command;
 import io.balsa.port.http.batch.BatchReader;
@@ -8,8 +7,8 @@ import io.balsa.port.http.keys.KeyService;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import java.io.CharConversionException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
+import tools.jackson.core.JsonParser;
 
 /** Parses the body of {@code POST /v1/txn}, and turns parse errors into HTTP problems. */
 final class TxnReader {
@@ -22,8 +21,6 @@ final class TxnReader {
             throw new Refused(problem(invalid));
         } catch (CharConversionException notText) {
             throw new Refused(Problem.badRequest("the request body is not valid UTF-8"));
-        } catch (IOException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 

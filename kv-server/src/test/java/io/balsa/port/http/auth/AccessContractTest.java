@@ -4,7 +4,6 @@ import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.port.http.EventReader;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** Who gets what from each route, and that nobody learns from a refusal what is there. */
 class AccessContractTest {
@@ -48,7 +48,7 @@ class AccessContractTest {
     @BeforeEach
     void limit() {
         Response turned = server.send("PUT", "/v1/access", utf8("{\"enabled\":true}"));
-        tokens.put("operator", turned.json().path("token").asText());
+        tokens.put("operator", turned.json().path("token").asString());
         role("viewer", "{\"cluster\":\"view\"}");
         role("app", "{\"grants\":[{\"prefix\":\"app/\",\"rights\":[\"read\",\"write\",\"lock\",\"watch\"]}]}");
         role("reader", "{\"grants\":[{\"prefix\":\"app/\",\"rights\":[\"read\"]}]}");
@@ -80,7 +80,7 @@ class AccessContractTest {
                 as("operator", "POST", "/v1/users/" + name + "/tokens", null)
                         .json()
                         .path("token")
-                        .asText());
+                        .asString());
     }
 
     private Response as(String user, String method, String target, @Nullable String body) {
@@ -232,7 +232,7 @@ class AccessContractTest {
                                 + "{\"op\":\"get\",\"key\":\"b\"},{\"op\":\"get\",\"key\":\"app/b\"}]}")
                 .json()
                 .path("results");
-        assertThat(results.findValuesAsText("status")).containsExactly("201", "403", "403", "200");
+        assertThat(results.findValuesAsString("status")).containsExactly("201", "403", "403", "200");
     }
 
     @Test
@@ -245,19 +245,19 @@ class AccessContractTest {
         String type = BinaryBodies.CONTENT_TYPE;
 
         Response anonymous = server.send("POST", "/v1/batch", body, "Content-Type", type);
-        assertThat(anonymous.json().findValuesAsText("status")).containsOnly("401");
+        assertThat(anonymous.json().findValuesAsString("status")).containsOnly("401");
         assertThat(as("operator", "GET", "/v1/kv/app/binary", null).status()).isEqualTo(404);
 
         Response app = server.send(
                 "POST", "/v1/batch", body, "Content-Type", type, "Authorization", "Bearer " + tokens.get("app"));
-        assertThat(app.json().path("results").findValuesAsText("status")).containsExactly("201", "403", "403", "403");
+        assertThat(app.json().path("results").findValuesAsString("status")).containsExactly("201", "403", "403", "403");
         assertThat(as("operator", "GET", "/v1/kv/binary", null).status()).isEqualTo(404);
     }
 
     @Test
     void deletedTokenIsRejected() {
         JsonNode user = as("operator", "GET", "/v1/users/app", null).json();
-        String id = user.at("/tokens/0").asText();
+        String id = user.at("/tokens/0").asString();
         assertThat(tokens.get("app")).doesNotContain(id);
         assertThat(as("operator", "DELETE", "/v1/tokens/" + id, null)
                         .json()
@@ -295,12 +295,12 @@ class AccessContractTest {
         assertThat(as("viewer", "GET", "/v1/access", null)
                         .json()
                         .path("cluster")
-                        .asText())
+                        .asString())
                 .isEqualTo("view");
         assertThat(as("operator", "GET", "/v1/access", null)
                         .json()
                         .at("/grants/0/prefix")
-                        .asText())
+                        .asString())
                 .isEmpty();
         assertThat(as("stranger", "GET", "/v1/access", null).json())
                 .hasToString("{\"enabled\":true,\"user\":null,\"roles\":[],\"grants\":[],\"cluster\":null}");
@@ -311,7 +311,7 @@ class AccessContractTest {
         role("single", "{\"grants\":[{\"key\":\"one\",\"rights\":[\"write\"]}]}");
         user("single", "\"single\"");
         var grant = as("operator", "GET", "/v1/roles/single", null).json().at("/grants/0");
-        assertThat(grant.path("key").asText()).isEqualTo("one");
+        assertThat(grant.path("key").asString()).isEqualTo("one");
         for (String saved :
                 List.of(grant.toString(), "{\"prefix\":" + grant.path("prefix") + ",\"rights\":[\"write\"]}")) {
             role("single", "{\"grants\":[" + saved + "]}");
@@ -352,7 +352,7 @@ class AccessContractTest {
                 as("operator", "POST", "/v1/users/app/tokens", "{\"ttl\":\"1s\"}")
                         .json()
                         .path("token")
-                        .asText());
+                        .asString());
         await().atMost(1, TimeUnit.MINUTES)
                 .until(() -> as("brief", "GET", "/v1/kv/app/1?consistency=stale", null)
                                 .status()

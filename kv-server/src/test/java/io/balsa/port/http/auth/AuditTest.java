@@ -3,8 +3,6 @@ package io.balsa.port.http.auth;
 import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.port.http.RawConnection;
 import io.balsa.port.http.TestServer;
 import java.io.IOException;
@@ -12,6 +10,8 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What is left of those who changed the cluster, and of those who were refused. */
 class AuditTest {
@@ -41,9 +41,9 @@ class AuditTest {
         for (String line : Files.readAllLines(server.auditFile)) {
             assertThat(line).doesNotContain(SECRET);
             JsonNode entry = new ObjectMapper().readTree(line);
-            assertThat(entry.path("from").asText()).isEqualTo("127.0.0.1");
-            lines.add(entry.path("what").asText() + " " + entry.path("on").asText() + " "
-                    + entry.path("status").asInt() + " " + entry.path("problem").asText());
+            assertThat(entry.path("from").asString()).isEqualTo("127.0.0.1");
+            lines.add(entry.path("what").asString() + " " + entry.path("on").asString() + " "
+                    + entry.path("status").asInt() + " " + entry.path("problem").asString());
         }
         assertThat(lines)
                 .containsExactly(

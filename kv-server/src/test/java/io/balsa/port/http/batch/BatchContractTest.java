@@ -3,7 +3,6 @@ package io.balsa.port.http.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.port.admission.ClientLimits;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What {@code /v1/batch} promises; each answer is also held against the OpenAPI document. */
 class BatchContractTest {
@@ -51,14 +51,14 @@ class BatchContractTest {
         assertThat(results)
                 .extracting(result -> result.path("status").asInt())
                 .containsExactly(201, 200, 412, 412, 412, 200, 404, 412, 304, 200, 412, 200, 200);
-        assertThat(results.get(0).path("key").asText()).isEqualTo("b/new");
+        assertThat(results.get(0).path("key").asString()).isEqualTo("b/new");
         assertThat(results.get(1).path("version").asInt()).isEqualTo(2);
         long now = results.get(1).path("modRevision").asLong();
-        assertThat(results.get(2).path("code").asText()).isEqualTo("precondition_failed");
-        assertThat(results.get(2).path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(results.get(2).path("code").asString()).isEqualTo("precondition_failed");
+        assertThat(results.get(2).path("outcome").asString()).isEqualTo("not_applied");
         assertThat(results.get(2).path("modRevision").asLong()).isEqualTo(now);
-        assertThat(results.get(5).path("value").asText()).isEqualTo("2");
-        assertThat(results.get(6).path("code").asText()).isEqualTo("key_not_found");
+        assertThat(results.get(5).path("value").asString()).isEqualTo("2");
+        assertThat(results.get(6).path("code").asString()).isEqualTo("key_not_found");
         assertThat(results.get(11).path("deleted").asInt()).isEqualTo(1);
         assertThat(results.get(12).path("deleted").asInt()).isZero();
     }
@@ -86,7 +86,7 @@ class BatchContractTest {
         assertThat(results.get(0).path("lease").asLong()).isEqualTo(fence);
         assertThat(results.get(1).path("lease").asLong())
                 .isEqualTo(results.get(1).path("modRevision").asLong());
-        assertThat(results.get(2).path("code").asText()).isEqualTo("fence_lost");
+        assertThat(results.get(2).path("code").asString()).isEqualTo("fence_lost");
         assertThat(results.get(4).path("ttlMillis").asLong()).isEqualTo(9_000);
         assertThat(batch("{'op':'keepalive'}").status()).isEqualTo(400);
         assertThat(batch("{'op':'keepalive','lease':7,'key':'a'}").status()).isEqualTo(400);
@@ -97,7 +97,7 @@ class BatchContractTest {
     void responseHeadersReportRevisionAndConsistency() {
         Response write = batch("{'op':'put','key':'b/head','value':'x'}", "{'op':'put','key':'b/head','value':'y'}");
         assertThat(write.header("kv-revision"))
-                .isEqualTo(write.json().at("/results/1/modRevision").asText());
+                .isEqualTo(write.json().at("/results/1/modRevision").asString());
         assertThat(write.header("raft-consistency")).isEmpty();
         assertThat(write.header("raft-leader")).isEqualTo("n1");
         Response read = send("/v1/batch?consistency=stale&timeout=2s", "{'op':'get','key':'b/head'}");
@@ -113,7 +113,7 @@ class BatchContractTest {
                 "{'op':'put','key':'b/same','value':'2','ifNoneMatch':'*'}",
                 "{'op':'put','key':'b/same','value':'3'}");
         assertThat(results).extracting(result -> result.path("status").asInt()).containsExactly(201, 200, 201, 200);
-        assertThat(server.get("/v1/kv/b/same").json().path("value").asText()).isEqualTo("3");
+        assertThat(server.get("/v1/kv/b/same").json().path("value").asString()).isEqualTo("3");
     }
 
     @Test
@@ -125,10 +125,10 @@ class BatchContractTest {
                 "{'op':'get','key':'b/text'}",
                 "{'op':'get','key':'b/bytes'}",
                 "{'op':'get','key':'b/empty'}");
-        assertThat(results.get(3).path("value").asText()).isEqualTo("l\nü 🛶");
-        assertThat(results.get(4).path("value").asText()).isEqualTo("Yf8A");
-        assertThat(results.get(4).path("encoding").asText()).isEqualTo("base64");
-        assertThat(results.get(5).path("value").asText("absent")).isEmpty();
+        assertThat(results.get(3).path("value").asString()).isEqualTo("l\nü 🛶");
+        assertThat(results.get(4).path("value").asString()).isEqualTo("Yf8A");
+        assertThat(results.get(4).path("encoding").asString()).isEqualTo("base64");
+        assertThat(results.get(5).path("value").asString("absent")).isEmpty();
         assertThat(server.get("/v1/kv/b/bytes?raw").body()).isEqualTo(new byte[] {'a', (byte) 0xff, 0});
     }
 
@@ -155,13 +155,13 @@ class BatchContractTest {
                 .extracting(result -> result.path("status").asInt())
                 .containsExactly(413, 400, 413, 400, 400, 400, 400, 400, 400, 400, 400, 413, 201);
         assertThat(results.subList(0, 12)).allSatisfy(result -> {
-            assertThat(result.path("outcome").asText()).isEqualTo("not_applied");
+            assertThat(result.path("outcome").asString()).isEqualTo("not_applied");
             assertThat(result.path("retryable").asBoolean()).isFalse();
         });
         assertThat(results.get(0).path("limit").asInt()).isEqualTo(4_096);
         assertThat(results.get(0).path("actual").asInt()).isEqualTo(4_097);
         assertThat(server.node.writes()).isEqualTo(before + 1);
-        assertThat(server.get("/v1/kv/b/own").json().path("value").asText()).isEqualTo("good");
+        assertThat(server.get("/v1/kv/b/own").json().path("value").asString()).isEqualTo("good");
     }
 
     @ParameterizedTest
@@ -201,15 +201,15 @@ class BatchContractTest {
         Response answer = server.send("POST", "/v1/batch", utf8(body.replace('\'', '"')));
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.code()).isEqualTo("bad_request");
-        assertThat(answer.json().path("outcome").asText()).isEqualTo("not_applied");
-        assertThat(answer.json().path("detail").asText()).isNotEmpty().doesNotContain("Exception");
+        assertThat(answer.json().path("outcome").asString()).isEqualTo("not_applied");
+        assertThat(answer.json().path("detail").asString()).isNotEmpty().doesNotContain("Exception");
         assertThat(server.node.writes()).isEqualTo(before);
     }
 
     @Test
     void errorDetailNamesTheInvalidOperation() {
         Response answer = batch("{'op':'get','key':'a'}", "{'op':'get','key':'a','ttl':1}");
-        assertThat(answer.json().path("detail").asText())
+        assertThat(answer.json().path("detail").asString())
                 .contains("operations[1]")
                 .contains("'ttl'");
     }
@@ -225,7 +225,7 @@ class BatchContractTest {
         assertThat(many.status()).isEqualTo(413);
         assertThat(many.code()).isEqualTo("too_large");
         assertThat(many.json().path("limit").asInt()).isEqualTo(operationsMax);
-        assertThat(many.json().path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(many.json().path("outcome").asString()).isEqualTo("not_applied");
         byte[] exact = padded(put, bytesMax);
         assertThat(server.send("POST", "/v1/batch", Arrays.copyOf(exact, bytesMax + 1))
                         .json()
@@ -256,7 +256,7 @@ class BatchContractTest {
         assertThat(results)
                 .extracting(result -> result.path("status").asInt())
                 .containsExactly(200, 404, 200, 503, 503);
-        assertThat(results.get(3).path("code").asText()).isEqualTo("batch_full");
+        assertThat(results.get(3).path("code").asString()).isEqualTo("batch_full");
         assertThat(results.get(3).path("retryable").asBoolean()).isTrue();
     }
 
@@ -297,7 +297,7 @@ class BatchContractTest {
         assertThat(single.json().path("modRevision")).isEqualTo(first.get(3).path("modRevision"));
         JsonNode other = results("{'op':'put','key':'b/once/3','value':'?','idempotencyKey':'once-3'}")
                 .get(0);
-        assertThat(other.path("code").asText()).isEqualTo("idempotency_key_reused");
+        assertThat(other.path("code").asString()).isEqualTo("idempotency_key_reused");
     }
 
     @Test
@@ -308,9 +308,9 @@ class BatchContractTest {
                 send("/v1/batch?timeout=2s", "{'op':'get','key':'b/f'}", "{'op':'put','key':'b/f','value':'y'}");
         assertThat(elsewhere.status()).isEqualTo(307);
         assertThat(elsewhere.header("location")).isEqualTo(TestServer.OTHER_URL + "/v1/batch?timeout=2s");
-        assertThat(elsewhere.json().path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(elsewhere.json().path("outcome").asString()).isEqualTo("not_applied");
         Response stale = send("/v1/batch?consistency=stale", "{'op':'get','key':'b/f'}");
-        assertThat(stale.json().at("/results/0/value").asText()).isEqualTo("x");
+        assertThat(stale.json().at("/results/0/value").asString()).isEqualTo("x");
     }
 
     @Test
@@ -319,15 +319,15 @@ class BatchContractTest {
         String get = "{'op':'get','key':'b/n'}";
         server.node.refuse(Refusal.NO_LEADER, null);
         JsonNode refused = results(get, put).get(1);
-        assertThat(refused.path("code").asText()).isEqualTo("no_leader");
-        assertThat(refused.path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(refused.path("code").asString()).isEqualTo("no_leader");
+        assertThat(refused.path("outcome").asString()).isEqualTo("not_applied");
         assertThat(refused.path("retryAfter").asInt()).isEqualTo(1);
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         JsonNode elsewhere = results(get).get(0);
         assertThat(elsewhere.path("status").asInt()).isEqualTo(307);
-        assertThat(elsewhere.path("location").asText()).isEqualTo(TestServer.OTHER_URL + "/v1/batch");
+        assertThat(elsewhere.path("location").asString()).isEqualTo(TestServer.OTHER_URL + "/v1/batch");
         server.otherUrl = null;
-        assertThat(results(put).get(0).path("code").asText()).isEqualTo("no_leader");
+        assertThat(results(put).get(0).path("code").asString()).isEqualTo("no_leader");
         server.node.heal();
         server.node.loseOutcomes(Uncertainty.COMMIT_TIMEOUT);
         List<JsonNode> unknown = results(
@@ -337,7 +337,7 @@ class BatchContractTest {
                 "{'op':'delete','key':'b/n'}");
         assertThat(unknown).allSatisfy(result -> {
             assertThat(result.path("status").asInt()).isEqualTo(504);
-            assertThat(result.path("outcome").asText()).isEqualTo("unknown");
+            assertThat(result.path("outcome").asString()).isEqualTo("unknown");
         });
         assertThat(unknown)
                 .extracting(result -> result.path("retryable").asBoolean())
@@ -349,7 +349,7 @@ class BatchContractTest {
         server.node.throwOnCalls();
         Response answer = batch("{'op':'put','key':'b/bug','value':'x'}");
         assertThat(answer.status()).isEqualTo(500);
-        assertThat(answer.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(answer.json().path("outcome").asString()).isEqualTo("unknown");
     }
 
     @Test

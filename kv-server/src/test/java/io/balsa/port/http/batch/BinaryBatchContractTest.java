@@ -5,7 +5,6 @@ import static io.balsa.port.http.batch.BinaryBodies.batch;
 import static io.balsa.port.http.batch.BinaryBodies.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
 import java.nio.ByteBuffer;
@@ -14,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** The binary form of {@code /v1/batch}. After parsing, it is executed like JSON; see {@link BatchContractTest}. */
 final class BinaryBatchContractTest {
@@ -143,10 +143,10 @@ final class BinaryBatchContractTest {
         Response answer = send(body);
         JsonNode problem = answer.json();
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(problem.path("outcome").asText()).isEqualTo("not_applied");
-        assertThat(problem.path("detail").asText()).contains(detail);
+        assertThat(problem.path("outcome").asString()).isEqualTo("not_applied");
+        assertThat(problem.path("detail").asString()).contains(detail);
         assertThat(server.node.writes()).isEqualTo(before);
-        return problem.path("detail").asText();
+        return problem.path("detail").asString();
     }
 
     private static List<Integer> statuses(Response answer) {

@@ -2,7 +2,6 @@ package io.balsa.port.http.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.raft.NodeId;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** What the API promises of elections: told from what all servers know, and never waiting for one that does not answer. */
 public class ElectionContractTest {
@@ -76,16 +76,16 @@ public class ElectionContractTest {
         JsonNode answer = server.get("/v1/cluster/elections").json();
         assertThat(answer.path("elections")).hasSize(2);
         assertThat(answer.at("/elections/0/term").asInt()).isEqualTo(8);
-        assertThat(answer.at("/elections/0/explanation").asText())
+        assertThat(answer.at("/elections/0/explanation").asString())
                 .isEqualTo("n2 took over from n1 in term 8: n1's process was paused for 412 ms; n3 voted for n2;"
                         + " 187 ms without a leader.");
-        assertThat(answer.at("/unreachable/0/node").asText()).isEqualTo("n3");
-        assertThat(answer.at("/unreachable/0/reason").asText()).isEqualTo("it is not connected");
+        assertThat(answer.at("/unreachable/0/node").asString()).isEqualTo("n3");
+        assertThat(answer.at("/unreachable/0/reason").asString()).isEqualTo("it is not connected");
 
         JsonNode one = server.get("/v1/cluster/elections/8").json();
-        assertThat(one.path("trigger").asText()).isEqualTo("pause");
+        assertThat(one.path("trigger").asString()).isEqualTo("pause");
         assertThat(one.at("/nodes/0/pauseMillis").asInt()).isEqualTo(412);
-        assertThat(one.at("/nodes/1/votes/0/voter").asText()).isEqualTo("n3");
+        assertThat(one.at("/nodes/1/votes/0/voter").asString()).isEqualTo("n3");
         assertThat(server.get("/v1/cluster/elections?limit=1").json().path("elections"))
                 .hasSize(1);
     }
@@ -95,8 +95,8 @@ public class ElectionContractTest {
         server.journals.own = List.of(election(8));
         JsonNode answer = server.get("/v1/cluster/elections/8").json();
         assertThat(answer.path("unreachable")).hasSize(2);
-        assertThat(answer.at("/unreachable/0/node").asText()).isEqualTo("n2");
-        assertThat(answer.path("explanation").asText()).contains("n1's process was paused");
+        assertThat(answer.at("/unreachable/0/node").asString()).isEqualTo("n2");
+        assertThat(answer.path("explanation").asString()).contains("n1's process was paused");
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.balsa.port.http.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.Refusal;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** {@code /v1/cluster} and {@code /readyz} in states that real servers pass through too quickly to observe. */
 class HealthContractTest {
@@ -25,10 +25,11 @@ class HealthContractTest {
         server.peers.hold();
         try {
             JsonNode cluster = server.get("/v1/cluster").json();
-            assertThat(cluster.path("health").asText()).isEqualTo("unknown");
+            assertThat(cluster.path("health").asString()).isEqualTo("unknown");
             assertThat(cluster.path("failureTolerance").asInt()).isEqualTo(1);
             assertThat(cluster.path("currentFailureTolerance").asInt(-1)).isZero();
-            assertThat(cluster.path("members").findValuesAsText("health")).containsExactly("up", "unknown", "unknown");
+            assertThat(cluster.path("members").findValuesAsString("health"))
+                    .containsExactly("up", "unknown", "unknown");
             assertThat(cluster.path("findings").toString()).contains("timed out after 500 ms");
         } finally {
             server.peers.release();
@@ -40,8 +41,8 @@ class HealthContractTest {
         server.vitals = new Vitals(Speed.FAST, 60_000, 0, 0, false, 0, 0, List.of(), false);
         try {
             JsonNode cluster = server.get("/v1/cluster").json();
-            assertThat(cluster.path("health").asText()).isEqualTo("unavailable");
-            assertThat(cluster.at("/findings/0/what").asText()).contains("stuck for 60 s");
+            assertThat(cluster.path("health").asString()).isEqualTo("unavailable");
+            assertThat(cluster.at("/findings/0/what").asString()).contains("stuck for 60 s");
         } finally {
             server.vitals = Vitals.INITIAL;
         }

@@ -2,7 +2,6 @@ package io.balsa.port.http.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.Refusal;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** What one server can say of the others, and do by them; each answer is also held against the OpenAPI document. */
 class ServersContractTest {
@@ -28,13 +28,13 @@ class ServersContractTest {
         server.peers.reports.put(new NodeId(3), own.replace("\"id\":\"n1\"", "\"id\":\"n3\""));
         JsonNode all = servers();
         assertThat(all.path("servers")).hasSize(2);
-        assertThat(all.at("/servers/0/status/id").asText()).isEqualTo("n1");
+        assertThat(all.at("/servers/0/status/id").asString()).isEqualTo("n1");
         assertThat(all.at("/servers/0/roomBytes").asLong()).isEqualTo(1 << 30);
         assertThat(all.at("/servers/0/followers/0/lag").asInt()).isEqualTo(2);
-        assertThat(all.at("/servers/1/status/id").asText()).isEqualTo("n3");
+        assertThat(all.at("/servers/1/status/id").asString()).isEqualTo("n3");
         assertThat(all.path("unreachable")).hasSize(1);
-        assertThat(all.at("/unreachable/0/node").asText()).isEqualTo("n2");
-        assertThat(all.at("/unreachable/0/reason").asText()).isEqualTo("it is not connected");
+        assertThat(all.at("/unreachable/0/node").asString()).isEqualTo("n2");
+        assertThat(all.at("/unreachable/0/reason").asString()).isEqualTo("it is not connected");
     }
 
     @Test
@@ -86,14 +86,14 @@ class ServersContractTest {
         server.node.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
         Response lost = server.put("/v1/kv/passed?forward", "1");
         assertThat(lost.code()).isEqualTo("leader_changed");
-        assertThat(lost.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(lost.json().path("outcome").asString()).isEqualTo("unknown");
         try (InProcessNode follower = new InProcessNode()) {
             follower.refuse(Refusal.NOT_LEADER, InProcessNode.OTHER);
             server.peers.leader = follower;
             Response elsewhere = server.put("/v1/kv/passed?forward", "1");
             assertThat(elsewhere.status()).isEqualTo(503);
             assertThat(elsewhere.code()).isEqualTo("no_leader");
-            assertThat(elsewhere.json().path("outcome").asText()).isEqualTo("not_applied");
+            assertThat(elsewhere.json().path("outcome").asString()).isEqualTo("not_applied");
             assertThat(elsewhere.headers()).doesNotContainKey("location");
         }
     }

@@ -3,7 +3,6 @@ package io.balsa.port.http.history;
 import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Past reads, versions, previous values and the administration of history over HTTP. */
 class HistoryContractTest {
@@ -54,7 +54,7 @@ class HistoryContractTest {
     }
 
     private static String cursor(String target) {
-        return "&cursor=" + server.get(target).json().path("cursor").asText();
+        return "&cursor=" + server.get(target).json().path("cursor").asString();
     }
 
     /** Returns the items of all pages. {@code betweenPages} runs after each page. */
@@ -65,7 +65,7 @@ class HistoryContractTest {
             Response page = server.get(target + "&cursor=" + cursor);
             assertThat(page.status()).as(page.text()).isEqualTo(200);
             page.json().path("items").forEach(items::add);
-            cursor = page.json().path("cursor").asText();
+            cursor = page.json().path("cursor").asString();
             betweenPages.run();
         } while (!cursor.isEmpty());
         return items;
@@ -74,7 +74,7 @@ class HistoryContractTest {
     private static List<String> pairs(List<JsonNode> items) {
         return items.stream()
                 .map(item ->
-                        item.path("key").asText() + "=" + item.path("value").asText("none"))
+                        item.path("key").asString() + "=" + item.path("value").asString("none"))
                 .toList();
     }
 
@@ -89,7 +89,7 @@ class HistoryContractTest {
         assertThat(server.get("/v1/kv/get?revision=" + deleted).code()).isEqualTo("key_not_found");
         assertThat(server.get("/v1/kv/get?raw&revision=now").text()).isEqualTo("three");
         Response first = server.get("/v1/kv/get?revision=" + created);
-        assertThat(first.json().path("value").asText()).isEqualTo("one");
+        assertThat(first.json().path("value").asString()).isEqualTo("one");
         assertThat(first.header("etag")).isEqualTo("\"" + created + "\"");
         assertThat(first.header("kv-revision")).isEqualTo(Long.toString(again));
     }
@@ -108,7 +108,7 @@ class HistoryContractTest {
                 .containsExactly("past/c=z", "past/b=y", "past/a/1=x");
         JsonNode page = server.get(target + "&delimiter=/&keys&end=past/c").json();
         assertThat(page.path("folders").toString()).isEqualTo("[\"past/a/\"]");
-        assertThat(page.path("items").findValuesAsText("key")).containsExactly("past/b");
+        assertThat(page.path("items").findValuesAsString("key")).containsExactly("past/b");
         assertThat(page.path("revision").asLong()).isEqualTo(then);
     }
 
@@ -171,7 +171,7 @@ class HistoryContractTest {
                 compact(revision));
         for (Response answer : answers) {
             assertThat(answer.code()).isEqualTo("history_off");
-            assertThat(answer.json().path("detail").asText()).contains("balsa history on");
+            assertThat(answer.json().path("detail").asString()).contains("balsa history on");
         }
         assertThat(server.get("/v1/watch?key=off&wait=20s&from=" + revision).text())
                 .contains("\"key\":\"off\"");
@@ -224,7 +224,7 @@ class HistoryContractTest {
                     .isFalse();
         }
         assertThat(live.get(0).path("previous").isNull()).isTrue();
-        assertThat(live.stream().map(event -> event.at("/previous/value").asText()))
+        assertThat(live.stream().map(event -> event.at("/previous/value").asString()))
                 .containsExactly("", "one", "two", "");
         while (server.node.watches.oldestRevision() <= first + 4) {
             put("filler", "f".repeat(300_000));
@@ -290,7 +290,7 @@ class HistoryContractTest {
     void invalidMvccHistorySettingsGet400WithTheReason(String body, String detail) {
         Response answer = server.put("/v1/history", body);
         assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("detail").asText()).contains(detail);
+        assertThat(answer.json().path("detail").asString()).contains(detail);
     }
 
     private static void stamp(String time) {
@@ -310,7 +310,7 @@ class HistoryContractTest {
         stamp("2020-01-01T14:00:01Z");
         put("timed", "bad");
 
-        assertThat(server.get("/v1/versions/timed").json().findValuesAsText("time"))
+        assertThat(server.get("/v1/versions/timed").json().findValuesAsString("time"))
                 .containsExactly("2020-01-01T14:00:01Z", "2020-01-01T13:00:00Z");
         assertThat(server.get(at + "2020-01-01T15:00:00%2B01:00").text())
                 .isEqualToIgnoringNewLines("{\"revision\":" + good + ",\"time\":\"2020-01-01T13:00:00Z\"}");
@@ -342,7 +342,7 @@ class HistoryContractTest {
         assertThat(server.get("/v1/kv/advanced?revision=" + (before + 50))
                         .json()
                         .path("value")
-                        .asText())
+                        .asString())
                 .isEqualTo("old");
 
         server.put("/v1/history", OFF);

@@ -3,7 +3,6 @@ package io.balsa.port.http.keys;
 import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
 import java.util.List;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** Conditions and representations as RFC 9110 has them, since proxies, caches and libraries rely on it. */
 class ConditionsContractTest {
@@ -101,7 +101,7 @@ class ConditionsContractTest {
         assertThat(server.put("/v1/kv/list", "4", "If-Match", list, "Idempotency-Key", "list")
                         .json()
                         .path("detail")
-                        .asText())
+                        .asString())
                 .contains("a single revision");
     }
 
@@ -114,7 +114,7 @@ class ConditionsContractTest {
         assertThat(refused.status()).isEqualTo(412);
         assertThat(revision(refused)).isEqualTo(revision);
         assertThat(refused.header("etag")).isEqualTo("\"" + revision + "\"");
-        assertThat(refused.json().path("detail").asText())
+        assertThat(refused.json().path("detail").asString())
                 .contains(tag.startsWith("W/") ? "a weak entity tag" : "the key is at modRevision " + revision);
         assertThat(server.delete("/v1/kv/weak", "If-Match", tag).status()).isEqualTo(412);
         assertThat(server.get("/v1/kv/weak?raw").text()).isEqualTo("1");
@@ -135,7 +135,7 @@ class ConditionsContractTest {
     void ifMatchZeroIsRejectedWithAHintToUseIfNoneMatch(String header) {
         Response answer = server.put("/v1/kv/zero", "x", "If-Match", header);
         assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("detail").asText()).contains("If-None-Match: *");
+        assertThat(answer.json().path("detail").asString()).contains("If-None-Match: *");
         String batch = "{\"operations\":[{\"op\":\"put\",\"key\":\"zero\",\"value\":\"x\",\"ifMatch\":0}]}";
         assertThat(server.send("POST", "/v1/batch", utf8(batch)).text()).contains("ifNoneMatch \\\"*\\\"");
     }

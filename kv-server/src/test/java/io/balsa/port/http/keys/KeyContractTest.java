@@ -2,7 +2,6 @@ package io.balsa.port.http.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.port.http.InProcessNode;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What the API promises of one key, by way of a real client; each answer is also held against the OpenAPI document. */
 class KeyContractTest {
@@ -24,7 +24,7 @@ class KeyContractTest {
     void aPutCreatesWith201AndUpdatesWith200() {
         Response created = server.put("/v1/kv/put/a", "1");
         assertThat(created.status()).isEqualTo(201);
-        assertThat(created.json().path("key").asText()).isEqualTo("put/a");
+        assertThat(created.json().path("key").asString()).isEqualTo("put/a");
         assertThat(created.json().path("version").asLong()).isEqualTo(1);
         Response updated = server.put("/v1/kv/put/a", "2");
         assertThat(updated.status()).isEqualTo(200);
@@ -34,7 +34,7 @@ class KeyContractTest {
         assertThat(updated.header("etag"))
                 .isEqualTo("\"" + updated.json().path("modRevision").asLong() + "\"");
         assertThat(updated.header("kv-revision"))
-                .isEqualTo(updated.json().path("modRevision").asText());
+                .isEqualTo(updated.json().path("modRevision").asString());
         assertThat(updated.header("raft-node")).isEqualTo("n1");
         assertThat(updated.header("raft-leader")).isEqualTo("n1");
         assertThat(updated.header("raft-term")).isEqualTo("7");
@@ -44,19 +44,19 @@ class KeyContractTest {
     void aGetShowsTextAsTextAndOtherBytesAsBase64() {
         server.put("/v1/kv/get/text", "line\n\"quoted\" \\ ü 🛶 \u0001");
         Response text = server.get("/v1/kv/get/text");
-        assertThat(text.json().path("value").asText()).isEqualTo("line\n\"quoted\" \\ ü 🛶 \u0001");
-        assertThat(text.json().path("encoding").asText()).isEqualTo("utf8");
+        assertThat(text.json().path("value").asString()).isEqualTo("line\n\"quoted\" \\ ü 🛶 \u0001");
+        assertThat(text.json().path("encoding").asString()).isEqualTo("utf8");
         assertThat(text.header("raft-consistency")).isEqualTo("linearizable");
         server.send("PUT", "/v1/kv/get/bytes", new byte[] {'a', (byte) 0xff, 0});
         Response bytes = server.get("/v1/kv/get/bytes");
-        assertThat(bytes.json().path("value").asText()).isEqualTo("Yf8A");
-        assertThat(bytes.json().path("encoding").asText()).isEqualTo("base64");
+        assertThat(bytes.json().path("value").asString()).isEqualTo("Yf8A");
+        assertThat(bytes.json().path("encoding").asString()).isEqualTo("base64");
     }
 
     @Test
     void emptyValueIsStoredAndReturned() {
         assertThat(server.put("/v1/kv/empty", "").status()).isEqualTo(201);
-        assertThat(server.get("/v1/kv/empty").json().path("value").asText("absent"))
+        assertThat(server.get("/v1/kv/empty").json().path("value").asString("absent"))
                 .isEmpty();
     }
 
@@ -73,7 +73,7 @@ class KeyContractTest {
             assertThat(answer.header("content-type")).isEqualTo("application/octet-stream");
             assertThat(answer.header("x-content-type-options")).isEqualTo("nosniff");
         }
-        assertThat(server.get("/v1/kv/raw?raw=false").json().path("encoding").asText())
+        assertThat(server.get("/v1/kv/raw?raw=false").json().path("encoding").asString())
                 .isEqualTo("base64");
     }
 
@@ -106,7 +106,7 @@ class KeyContractTest {
             })
     void everyUrlEncodingOfAKeyAddressesTheSameKey(String target) {
         server.put("/v1/kv/esc%2Fa+b%20c", "here");
-        assertThat(server.get(target).json().path("key").asText()).isEqualTo("esc/a+b c");
+        assertThat(server.get(target).json().path("key").asString()).isEqualTo("esc/a+b c");
         assertThat(server.put(target, "there").status()).isEqualTo(200);
     }
 
@@ -115,7 +115,7 @@ class KeyContractTest {
             strings = {"/v1/kv/a%F0%9F%9B%B6", "/v1/kv/%00%01", "/v1/kv/%25", "/v1/kv/a%3Fb%23", "/v1/kv?key=%2E%2E/"})
     void unusualKeysRoundTrip(String target) {
         assertThat(server.put(target, "x").status()).isBetween(200, 201);
-        assertThat(server.get(target).json().path("value").asText()).isEqualTo("x");
+        assertThat(server.get(target).json().path("value").asString()).isEqualTo("x");
     }
 
     @ParameterizedTest
@@ -140,19 +140,19 @@ class KeyContractTest {
         Response answer = server.put(target, "x");
         assertThat(answer.status()).isEqualTo(400);
         assertThat(answer.code()).isEqualTo("bad_request");
-        assertThat(answer.json().path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(answer.json().path("outcome").asString()).isEqualTo("not_applied");
         assertThat(server.node.writes()).isEqualTo(before);
     }
 
     @Test
     void unknownParameterIsRejectedAndValidOnesAreListed() {
-        assertThat(server.put("/v1/kv/a?expires=30s", "x").json().path("detail").asText())
+        assertThat(server.put("/v1/kv/a?expires=30s", "x").json().path("detail").asString())
                 .contains("unknown parameter 'expires'")
                 .contains("supported parameters: forward, keepLease, key, lease, prev, timeout, ttl");
         assertThat(server.get("/v1/kv/a", "If-Fence", "lock=7")
                         .json()
                         .path("detail")
-                        .asText())
+                        .asString())
                 .contains("does not accept If-Fence");
     }
 
@@ -198,7 +198,7 @@ class KeyContractTest {
         assertThat(server.delete("/v1/kv/cas", "If-Match", created.header("etag"))
                         .status())
                 .isEqualTo(412);
-        assertThat(server.get("/v1/kv/cas").json().path("value").asText()).isEqualTo("5");
+        assertThat(server.get("/v1/kv/cas").json().path("value").asString()).isEqualTo("5");
     }
 
     @Test
@@ -219,12 +219,12 @@ class KeyContractTest {
         assertThat(server.put("/v1/kv/prev?prev=true", "1").json().path("prev").isNull())
                 .isTrue();
         JsonNode prev = server.put("/v1/kv/prev?prev", "2").json().path("prev");
-        assertThat(prev.path("value").asText()).isEqualTo("1");
+        assertThat(prev.path("value").asString()).isEqualTo("1");
         assertThat(server.put("/v1/kv/prev", "3").json().has("prev")).isFalse();
         assertThat(server.delete("/v1/kv/prev?prev=true")
                         .json()
                         .at("/prev/value")
-                        .asText())
+                        .asString())
                 .isEqualTo("3");
         assertThat(server.delete("/v1/kv/prev?prev=true").json().path("prev").isNull())
                 .isTrue();
@@ -249,7 +249,7 @@ class KeyContractTest {
         Response retry = server.put("/v1/kv/once", "1", "Idempotency-Key", "order-17");
         assertThat(retry.status()).isEqualTo(201);
         assertThat(retry.json()).isEqualTo(first.json());
-        assertThat(server.get("/v1/kv/once").json().path("value").asText()).isEqualTo("2");
+        assertThat(server.get("/v1/kv/once").json().path("value").asString()).isEqualTo("2");
         Response reused = server.put("/v1/kv/once", "3", "Idempotency-Key", "order-17");
         assertThat(reused.status()).isEqualTo(422);
         assertThat(reused.code()).isEqualTo("idempotency_key_reused");
@@ -269,7 +269,7 @@ class KeyContractTest {
         Response late = server.put("/v1/kv/since", "1", "Idempotency-Key", "since-1", "Idempotency-Since", "58");
         assertThat(late.status()).isEqualTo(409);
         assertThat(late.code()).isEqualTo("idempotency_key_forgotten");
-        assertThat(late.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(late.json().path("outcome").asString()).isEqualTo("unknown");
         assertThat(late.json().path("retryable").asBoolean())
                 .as("it would be told the same again")
                 .isFalse();
@@ -289,7 +289,7 @@ class KeyContractTest {
         assertThat(answer.status()).isEqualTo(307);
         assertThat(answer.header("location")).isEqualTo(TestServer.OTHER_URL + "/v1/kv/a%2Fb//c?prev=true&timeout=2s");
         assertThat(answer.code()).isEqualTo("not_leader");
-        assertThat(answer.json().path("leader").asText()).isEqualTo("n2");
+        assertThat(answer.json().path("leader").asString()).isEqualTo("n2");
         assertThat(answer.header("raft-leader")).isEqualTo("n2");
         server.otherUrl = null;
         Response unknown = server.put("/v1/kv/a", "x");
@@ -305,7 +305,7 @@ class KeyContractTest {
         Response answer = server.put("/v1/kv/removed", "x");
         assertThat(answer.status()).isEqualTo(503);
         assertThat(answer.code()).isEqualTo("no_leader");
-        assertThat(answer.json().path("detail").asText()).contains("n2 reports that this server was removed");
+        assertThat(answer.json().path("detail").asString()).contains("n2 reports that this server was removed");
         server.removedBy = null;
     }
 
@@ -318,7 +318,7 @@ class KeyContractTest {
     void everyRejectionReportsNotAppliedWithTheRightStatus(Refusal refusal) {
         server.node.refuse(refusal, null);
         Response answer = server.put("/v1/kv/refused", "x");
-        assertThat(answer.json().path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(answer.json().path("outcome").asString()).isEqualTo("not_applied");
         assertThat(answer.json().path("retryable").asBoolean()).isTrue();
         assertThat(answer.status())
                 .isEqualTo(
@@ -345,7 +345,7 @@ class KeyContractTest {
                 .isEqualTo("lease");
         Response unknown = server.get("/v1/kv/lease?consistency=fresh");
         assertThat(unknown.status()).isEqualTo(400);
-        assertThat(unknown.json().path("detail").asText()).contains("linearizable, lease or stale");
+        assertThat(unknown.json().path("detail").asString()).contains("linearizable, lease or stale");
     }
 
     @ParameterizedTest
@@ -356,7 +356,7 @@ class KeyContractTest {
         server.node.loseOutcomes(uncertainty);
         Response plain = server.put(target, "1");
         assertThat(plain.status()).isEqualTo(uncertainty == Uncertainty.COMMIT_TIMEOUT ? 504 : 503);
-        assertThat(plain.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(plain.json().path("outcome").asString()).isEqualTo("unknown");
         assertThat(plain.json().path("retryable").asBoolean()).isFalse();
         assertThat(server.put(target, "2", "If-Match", "*")
                         .json()
@@ -385,7 +385,7 @@ class KeyContractTest {
         server.node.throwOnCalls();
         Response write = server.put("/v1/kv/bug", "x");
         assertThat(write.status()).isEqualTo(500);
-        assertThat(write.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(write.json().path("outcome").asString()).isEqualTo("unknown");
         assertThat(write.text()).doesNotContain("IllegalState").doesNotContain("the test asked");
     }
 
@@ -393,7 +393,7 @@ class KeyContractTest {
     void flagsAreCaseInsensitive() {
         server.put("/v1/kv/python", "x");
         assertThat(server.get("/v1/kv/python?raw=True").text()).isEqualTo("x");
-        assertThat(server.get("/v1/kv/python?raw=False").json().path("value").asText())
+        assertThat(server.get("/v1/kv/python?raw=False").json().path("value").asString())
                 .isEqualTo("x");
     }
 }

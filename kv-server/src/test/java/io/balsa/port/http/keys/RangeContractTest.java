@@ -2,7 +2,6 @@ package io.balsa.port.http.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What the API promises of listings and of ranges that are deleted; as {@link KeyContractTest}. */
 class RangeContractTest {
@@ -32,9 +32,9 @@ class RangeContractTest {
             do {
                 JsonNode page = server.get("/v1/kv?prefix=page/&limit=10&keys&reverse=" + reverse + "&cursor=" + cursor)
                         .json();
-                page.path("items").forEach(item -> found.add(item.path("key").asText()));
+                page.path("items").forEach(item -> found.add(item.path("key").asString()));
                 assertThat(page.at("/items/0").has("value")).isFalse();
-                cursor = page.path("cursor").asText();
+                cursor = page.path("cursor").asString();
                 pages++;
             } while (!cursor.isEmpty());
             if (reverse) {
@@ -46,7 +46,7 @@ class RangeContractTest {
         JsonNode bounded =
                 server.get("/v1/kv?prefix=page/&start=page/03&end=page/05").json();
         assertThat(bounded.path("items")).hasSize(2);
-        assertThat(bounded.at("/items/0/value").asText()).isEqualTo("v3");
+        assertThat(bounded.at("/items/0/value").asString()).isEqualTo("v3");
         assertThat(bounded.path("more").asBoolean()).isFalse();
         assertThat(server.get("/v1/kv?start=b&end=a").json().path("items")).isEmpty();
         assertThat(server.get("/v1/kv?prefix=page/&count").json().path("count").asInt())
@@ -61,7 +61,7 @@ class RangeContractTest {
         assertThat(page.header("Vary")).isEqualToIgnoringCase("Accept");
         assertThat(page.text()).startsWith("#BP1").contains("binary/a\0\0\0\5value");
         Response folders = server.get("/v1/kv?prefix=binary&delimiter=/", "Accept", "application/vnd.balsa.page");
-        assertThat(folders.json().at("/folders/0").asText()).isEqualTo("binary/");
+        assertThat(folders.json().at("/folders/0").asString()).isEqualTo("binary/");
     }
 
     @Test
@@ -80,16 +80,16 @@ class RangeContractTest {
                 .asLong();
 
         JsonNode all = server.get(changes).json();
-        assertThat(all.findValuesAsText("key")).containsExactly("since/twice", "since/gone");
-        assertThat(all.findValuesAsText("value")).containsExactly("new");
+        assertThat(all.findValuesAsString("key")).containsExactly("since/twice", "since/gone");
+        assertThat(all.findValuesAsString("value")).containsExactly("new");
         assertThat(all.path("revision").asLong()).isEqualTo(last);
         JsonNode first = server.get(changes + "&limit=1").json();
-        assertThat(first.path("deleted").findValuesAsText("key")).containsExactly("since/gone");
+        assertThat(first.path("deleted").findValuesAsString("key")).containsExactly("since/gone");
         assertThat(first.path("items")).isEmpty();
         JsonNode second = server.get(
-                        changes + "&limit=1&keys&cursor=" + first.path("cursor").asText())
+                        changes + "&limit=1&keys&cursor=" + first.path("cursor").asString())
                 .json();
-        assertThat(second.findValuesAsText("key")).containsExactly("since/twice");
+        assertThat(second.findValuesAsString("key")).containsExactly("since/twice");
         assertThat(second.findValues("value")).isEmpty();
         assertThat(second.path("more").asBoolean()).isFalse();
     }
@@ -100,10 +100,10 @@ class RangeContractTest {
             assertThat(server.get("/v1/kv?since=0&" + other)
                             .json()
                             .path("detail")
-                            .asText())
+                            .asString())
                     .contains("'since'", "cannot be combined");
         }
-        assertThat(server.get("/v1/kv?since=999999999").json().path("code").asText())
+        assertThat(server.get("/v1/kv?since=999999999").json().path("code").asString())
                 .isEqualTo("future_revision");
     }
 
@@ -127,7 +127,7 @@ class RangeContractTest {
         String cursor = server.get("/v1/kv?prefix=cursor/&limit=1")
                 .json()
                 .path("cursor")
-                .asText();
+                .asString();
         assertThat(server.get("/v1/kv?prefix=cursor/&limit=2&cursor=" + cursor).status())
                 .isEqualTo(200);
         for (String bad : List.of(

@@ -2,11 +2,11 @@ package io.balsa.port.http.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.port.http.TestServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 final class WriteIdContractTest {
     @RegisterExtension
@@ -23,7 +23,7 @@ final class WriteIdContractTest {
         String batch = "{\"operations\":[" + put + id(1, 1) + "\"}," + put + id(2, 1) + "\"}]}";
         JsonNode results =
                 server.send("POST", "/v1/batch", TestServer.utf8(batch)).json();
-        assertThat(results.findValuesAsText("version")).containsExactly("1", "2");
+        assertThat(results.findValuesAsString("version")).containsExactly("1", "2");
     }
 
     @Test
@@ -32,7 +32,7 @@ final class WriteIdContractTest {
         server.put("/v1/kv/late?writeId=" + id(3, 2), "new");
         TestServer.Response late = server.put("/v1/kv/late?writeId=" + id(3, 1), "old");
         assertThat(late.code()).isEqualTo("write_forgotten");
-        assertThat(late.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(late.json().path("outcome").asString()).isEqualTo("unknown");
         assertThat(server.get("/v1/kv/late?raw").text()).isEqualTo("new");
     }
 

@@ -4,7 +4,6 @@ import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What {@code /v1/leases} and keys that end promise; each answer is also held against the OpenAPI document. */
 class LeaseContractTest {
@@ -62,9 +62,9 @@ class LeaseContractTest {
         Response kept = server.put(key + "?keepLease&prev", "b");
 
         assertThat(kept.status()).isEqualTo(200);
-        assertThat(kept.json().at("/prev/value").asText()).isEqualTo("a");
+        assertThat(kept.json().at("/prev/value").asString()).isEqualTo("a");
         JsonNode stored = server.get(key).json();
-        assertThat(stored.path("value").asText()).isEqualTo("b");
+        assertThat(stored.path("value").asString()).isEqualTo("b");
         assertThat(stored.path("lease")).isEqualTo(first.path("lease"));
         for (String field : List.of("version", "createRevision", "modRevision", "lease")) {
             assertThat(kept.json().path(field)).as(field).isEqualTo(stored.path(field));
@@ -151,7 +151,7 @@ class LeaseContractTest {
         JsonNode late = renewal.apply("5m0s");
         assertThat(late.path("grantedTtlMillis").asLong()).isEqualTo(300_000);
         assertThat(late.path("ttlMillis").asLong()).isBetween(1_000L, 299_500L);
-        assertThat(renewal.apply("1s").path("code").asText()).isEqualTo("commit_timeout");
+        assertThat(renewal.apply("1s").path("code").asString()).isEqualTo("commit_timeout");
     }
 
     @ParameterizedTest

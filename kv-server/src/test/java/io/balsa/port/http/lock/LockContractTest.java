@@ -4,7 +4,6 @@ import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.Refusal;
 import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.RawConnection;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** What {@code /v1/locks} and {@code If-Fence} promise; each answer is also held against the OpenAPI document. */
 class LockContractTest {
@@ -53,14 +53,14 @@ class LockContractTest {
     void lockHolderIsVisibleToOtherClients() {
         long fence = fence(acquire("seen/a%20b"));
         JsonNode holder = server.get("/v1/locks/seen/a%20b").json();
-        assertThat(holder.path("name").asText()).isEqualTo("seen/a b");
+        assertThat(holder.path("name").asString()).isEqualTo("seen/a b");
         assertThat(holder.path("fence").asLong()).isEqualTo(fence);
-        assertThat(holder.path("value").asText()).isEqualTo("10.0.0.7:80");
+        assertThat(holder.path("value").asString()).isEqualTo("10.0.0.7:80");
         assertThat(holder.path("remainingMillis").asLong()).isBetween(1L, 15_000L);
         Response refused = acquire("seen/a%20b");
         assertThat(refused.code()).isEqualTo("lock_held");
         assertThat(refused.json().path("holder").asLong()).isEqualTo(fence);
-        assertThat(refused.json().path("value").asText()).isEqualTo("10.0.0.7:80");
+        assertThat(refused.json().path("value").asString()).isEqualTo("10.0.0.7:80");
         release("seen/a%20b", fence);
         assertThat(server.get("/v1/locks/seen/a%20b").code()).isEqualTo("not_held");
     }
@@ -113,7 +113,7 @@ class LockContractTest {
         JsonNode lock = server.get("/v1/locks/line/1?queue").json();
         assertThat(lock.path("queue")).hasSize(2);
         assertThat(lock.at("/queue/0/lease").asLong()).isEqualTo(second);
-        assertThat(lock.at("/queue/0/value").asText()).isEqualTo("next");
+        assertThat(lock.at("/queue/0/value").asString()).isEqualTo("next");
         assertThat(lock.at("/queue/1/lease").asLong()).isEqualTo(third);
         assertThat(lock.path("queueIsLonger").asBoolean()).isFalse();
         assertThat(server.get("/v1/locks/line/1").json().has("queue")).isFalse();
@@ -215,7 +215,7 @@ class LockContractTest {
             assertThat(refused.code()).isEqualTo("fence_lost");
             assertThat(refused.json().path("holder").asLong()).isEqualTo(next);
         }
-        assertThat(server.get("/v1/kv/f/a").json().path("value").asText()).isEqualTo("1");
+        assertThat(server.get("/v1/kv/f/a").json().path("value").asString()).isEqualTo("1");
         assertThat(server.delete("/v1/locks/fenced%3D?fence=" + old).code()).isEqualTo("fence_lost");
         release("fenced%3D", next);
     }
@@ -262,14 +262,14 @@ class LockContractTest {
             fences[i] = fence(acquire(names[i]));
         }
         JsonNode page = server.get("/v1/locks?prefix=list/&limit=2").json();
-        assertThat(page.path("items").findValuesAsText("name")).containsExactly("list/a", "list/b");
+        assertThat(page.path("items").findValuesAsString("name")).containsExactly("list/a", "list/b");
         String rest =
-                "/v1/locks?prefix=list/&limit=2&cursor=" + page.path("cursor").asText();
+                "/v1/locks?prefix=list/&limit=2&cursor=" + page.path("cursor").asString();
         JsonNode last = server.get(rest).json();
-        assertThat(last.path("items").findValuesAsText("name")).containsExactly("list/c");
+        assertThat(last.path("items").findValuesAsString("name")).containsExactly("list/c");
         assertThat(last.path("more").asBoolean()).isFalse();
         assertThat(server.get("/v1/kv?prefix=list/&cursor="
-                                + page.path("cursor").asText())
+                                + page.path("cursor").asString())
                         .status())
                 .as("a cursor of locks is none of keys")
                 .isEqualTo(400);
@@ -301,7 +301,7 @@ class LockContractTest {
         long successor = fence(second.get());
         assertThat(post(stepDown).code()).isEqualTo("fence_lost");
         assertThat(post("/v1/leases/" + successor + "/keepalive").status()).isEqualTo(200);
-        assertThat(server.get("/v1/lock-history?name=moved").json().findValuesAsText("askedToStepDown"))
+        assertThat(server.get("/v1/lock-history?name=moved").json().findValuesAsString("askedToStepDown"))
                 .containsExactly("false", "true");
         release("moved", successor);
     }
@@ -320,8 +320,8 @@ class LockContractTest {
                 .isEqualTo(200);
         JsonNode hold =
                 server.get("/v1/lock-history?name=why").json().path("holders").path(0);
-        assertThat(hold.path("reportedCause").asText()).isEqualTo(cause);
-        assertThat(hold.path("reportedText").asText()).isEqualTo(text);
+        assertThat(hold.path("reportedCause").asString()).isEqualTo(cause);
+        assertThat(hold.path("reportedText").asString()).isEqualTo(text);
     }
 
     @Test
@@ -337,7 +337,7 @@ class LockContractTest {
 
         release("past%2F..%2Fa", first);
         long second = fence(acquire("past%2F..%2Fa"));
-        assertThat(server.get(history).json().findValuesAsText("state")).containsExactly("held", "released");
+        assertThat(server.get(history).json().findValuesAsString("state")).containsExactly("held", "released");
         release("past%2F..%2Fa", second);
     }
 }

@@ -142,13 +142,14 @@ class LockRetryContractTest {
         server.node.refuse(reason, reason == Refusal.NOT_LEADER ? InProcessNode.OTHER : null);
         Response aborted = waiter.get();
         server.node.heal();
-        assertThat(aborted.json().path("outcome").asText()).isEqualTo("unknown");
+        assertThat(aborted.json().path("outcome").asString()).isEqualTo("unknown");
         assertThat(aborted.json().path("retryable").asBoolean()).isTrue();
 
         assertThat(server.delete("/v1/leases/" + first).status()).isEqualTo(200);
         Response retry = post(lock + "?wait=60s", name);
         assertThat(retry.status()).isEqualTo(201);
         assertThat(leaseOf(retry)).isEqualTo(entry);
-        assertThat(server.get(lock + "?queue").json().findValuesAsText("lease")).containsExactly(String.valueOf(later));
+        assertThat(server.get(lock + "?queue").json().findValuesAsString("lease"))
+                .containsExactly(String.valueOf(later));
     }
 }

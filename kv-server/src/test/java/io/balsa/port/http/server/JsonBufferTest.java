@@ -2,8 +2,6 @@ package io.balsa.port.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.balsa.client.internal.support.Utf8;
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.fuzz.Randomized;
@@ -13,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class JsonBufferTest {
     private static final ObjectMapper JACKSON = new ObjectMapper();
@@ -32,13 +32,13 @@ class JsonBufferTest {
             json.valueFields(ByteBuffer.wrap(bytes).asReadOnlyBuffer());
             json.endObject();
             JsonNode node = JACKSON.readTree(json.toBuffer().getBytes());
-            String value = node.path("value").asText();
+            String value = node.path("value").asString();
             if (isUtf8(bytes)) {
                 texts++;
-                assertThat(node.path("encoding").asText()).isEqualTo("utf8");
+                assertThat(node.path("encoding").asString()).isEqualTo("utf8");
                 assertThat(value.getBytes(StandardCharsets.UTF_8)).isEqualTo(bytes);
             } else {
-                assertThat(node.path("encoding").asText()).isEqualTo("base64");
+                assertThat(node.path("encoding").asString()).isEqualTo("base64");
                 assertThat(Base64.getDecoder().decode(value)).isEqualTo(bytes);
             }
             assertThat(Utf8.isValid(bytes)).isEqualTo(isUtf8(bytes));
@@ -139,10 +139,10 @@ class JsonBufferTest {
             growing.textField("bytes", new byte[] {'"', '\n'});
             growing.endObject();
             JsonNode read = JACKSON.readTree(growing.toBuffer().getBytes());
-            assertThat(read.path("n".repeat(length)).asText("absent")).isEmpty();
+            assertThat(read.path("n".repeat(length)).asString("absent")).isEmpty();
             assertThat(read.path("number").asLong()).isEqualTo(1234567890);
-            assertThat(read.path("text").asText()).isEqualTo("\u0001");
-            assertThat(read.path("bytes").asText()).isEqualTo("\"\n");
+            assertThat(read.path("text").asString()).isEqualTo("\u0001");
+            assertThat(read.path("bytes").asString()).isEqualTo("\"\n");
         }
     }
 

@@ -3,7 +3,6 @@ package io.balsa.port.http.txn;
 import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.port.http.InProcessNode;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** What {@code /v1/txn} and appends promise; each answer is also held against the OpenAPI document. */
 class TxnContractTest {
@@ -47,7 +47,7 @@ class TxnContractTest {
         JsonNode second = txn(body).json();
         assertThat(second.path("succeeded").asBoolean()).isFalse();
         assertThat(second.path("revision").asLong()).isEqualTo(next);
-        assertThat(second.at("/results/0/value").asText()).isEqualTo("x");
+        assertThat(second.at("/results/0/value").asString()).isEqualTo("x");
     }
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ class TxnContractTest {
         JsonNode first = txn(body, "Idempotency-Key", "ranges").json();
         assertThat(first.at("/results/0/deleted").asLong()).isEqualTo(2);
         assertThat(first.at("/results/2/count").asLong()).isEqualTo(2);
-        assertThat(first.at("/results/2/items").findValuesAsText("value")).containsExactly("a");
+        assertThat(first.at("/results/2/items").findValuesAsString("value")).containsExactly("a");
         assertThat(txn(body, "Idempotency-Key", "ranges").json()).isEqualTo(first);
 
         Response conflict = txn("{'then':[{'delete':{'prefix':'r/'}},{'put':{'key':'r/a','value':'b'}}]}");
@@ -120,7 +120,7 @@ class TxnContractTest {
         Response refused = txn("{'then':[{'put':{'key':'t/new','value':'x'}},{'incr':{'key':'t/word'}}]}");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.code()).isEqualTo("not_a_number");
-        assertThat(refused.json().path("outcome").asText()).isEqualTo("not_applied");
+        assertThat(refused.json().path("outcome").asString()).isEqualTo("not_applied");
         assertThat(server.get("/v1/kv/t/new").status()).isEqualTo(404);
     }
 
@@ -163,7 +163,7 @@ class TxnContractTest {
         long before = server.node.writes();
         Response answer = txn(body);
         assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("detail").asText()).contains(detail).doesNotContain("Exception");
+        assertThat(answer.json().path("detail").asString()).contains(detail).doesNotContain("Exception");
         assertThat(server.node.writes()).isEqualTo(before);
     }
 
@@ -172,7 +172,7 @@ class TxnContractTest {
         assertThat(txn("{'then':[\r\n{'incr':{\r\n'by':'x',\r\n'key':'a'}}]}")
                         .json()
                         .path("detail")
-                        .asText())
+                        .asString())
                 .isEqualTo("then[0]: 'by' must be an integer (line 3)");
     }
 
@@ -195,7 +195,7 @@ class TxnContractTest {
                         .asInt())
                 .isEqualTo(limits.path("txnBytes").asInt());
         Response longKey = txn("{'then':[{'get':{'key':'" + "k".repeat(4_097) + "'}}]}");
-        assertThat(longKey.json().path("detail").asText())
+        assertThat(longKey.json().path("detail").asString())
                 .startsWith("then[0]: the key is 4097 bytes long; the limit is 4096");
         server.send("PUT", "/v1/kv/t/limit", new byte[1 << 20]);
         Response large = txn("{'then':[{'put':{'key':'t/new','value':'x'}}," + get + "," + get + "]}");
@@ -213,7 +213,7 @@ class TxnContractTest {
                         .status())
                 .isEqualTo(200);
         assertThat(server.node.lastSince()).isEqualTo(57);
-        assertThat(server.get("/v1/kv/t/once").json().path("value").asText()).isEqualTo("2");
+        assertThat(server.get("/v1/kv/t/once").json().path("value").asString()).isEqualTo("2");
         assertThat(txn(body, "If-Match", "*").status()).isEqualTo(400);
     }
 
@@ -240,19 +240,19 @@ class TxnContractTest {
         for (String value : new String[] {"one", "two"}) {
             Response added = server.send("POST", "/v1/kv/queue%20%C3%BC/", utf8(value));
             assertThat(added.status()).isEqualTo(201);
-            String key = added.json().path("key").asText();
+            String key = added.json().path("key").asString();
             assertThat(key).matches("queue ü/[0-9]{20}").endsWith(added.header("kv-revision"));
-            assertThat(server.get(added.header("location")).json().path("value").asText())
+            assertThat(server.get(added.header("location")).json().path("value").asString())
                     .isEqualTo(value);
         }
         Response named = server.send("POST", "/v1/kv?key=queue%20%C3%BC/", utf8("three"), "Idempotency-Key", "q-3");
-        assertThat(server.get(named.header("location")).json().path("value").asText())
+        assertThat(server.get(named.header("location")).json().path("value").asString())
                 .isEqualTo("three");
         assertThat(server.send("POST", "/v1/kv?key=queue%20%C3%BC/", utf8("three"), "Idempotency-Key", "q-3")
                         .text())
                 .isEqualTo(named.text());
         assertThat(server.get("/v1/kv?prefix=queue").json().path("items"))
-                .extracting(item -> item.path("value").asText())
+                .extracting(item -> item.path("value").asString())
                 .containsExactly("one", "two", "three");
     }
 

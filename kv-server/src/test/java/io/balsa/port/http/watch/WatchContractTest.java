@@ -4,7 +4,6 @@ import static io.balsa.port.http.TestServer.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.balsa.node.Refusal;
 import io.balsa.port.http.EventReader;
 import io.balsa.port.http.RawConnection;
@@ -24,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /** What {@code /v1/watch} answers, by its document. */
 class WatchContractTest {
@@ -132,14 +132,14 @@ class WatchContractTest {
                 server.send("POST", "/v1/locks/told", body).json().path("fence").asLong();
         server.put("/v1/kv/told?lease=" + first, "x");
         try (EventReader events = new EventReader(server, "/v1/watch?lock=told&key=told&initial")) {
-            assertThat(data(events).path("type").asText()).isEqualTo("put");
+            assertThat(data(events).path("type").asString()).isEqualTo("put");
             JsonNode held = data(events);
             assertThat(held.path("fence").asLong()).isEqualTo(first);
-            assertThat(held.path("value").asText()).isEqualTo("n7");
+            assertThat(held.path("value").asString()).isEqualTo("n7");
             assertThat(events.next(1).get(0)).startsWith("progress ");
             server.node.advanceLeaseTime(2_010);
             JsonNode expired = data(events);
-            assertThat(expired.path("type").asText()).isEqualTo("delete");
+            assertThat(expired.path("type").asString()).isEqualTo("delete");
             assertThat(expired.path("expired").asBoolean()).isTrue();
             assertThat(data(events).path("fence").asLong()).isZero();
             server.send("POST", "/v1/locks/other", body);
@@ -164,7 +164,7 @@ class WatchContractTest {
             for (String name : names) {
                 JsonNode held = data(events);
                 assertThat(List.of("type", "name", "value"))
-                        .map(field -> held.path(field).asText())
+                        .map(field -> held.path(field).asString())
                         .containsExactly("lock", name, "n7");
             }
             assertThat(events.next(1).get(0)).startsWith("progress ");
@@ -191,8 +191,8 @@ class WatchContractTest {
         server.send("PUT", "/v1/kv/%F0%9F%8C%B2", utf8("🌲"));
         try (EventReader events = new EventReader(server, "/v1/watch?key=bytes&key=%F0%9F%8C%B2&initial")) {
             JsonNode bytes = Objects.requireNonNull(events.next()).data();
-            assertThat(bytes.path("value").asText()).isEqualTo("/wA=");
-            assertThat(bytes.path("encoding").asText()).isEqualTo("base64");
+            assertThat(bytes.path("value").asString()).isEqualTo("/wA=");
+            assertThat(bytes.path("encoding").asString()).isEqualTo("base64");
             assertThat(events.next(1).get(0)).endsWith("🌲=🌲+");
         }
     }

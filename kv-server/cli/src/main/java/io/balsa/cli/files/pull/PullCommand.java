@@ -232,9 +232,9 @@ public final class PullCommand extends ClusterCommand {
         int count = result.files().files().size();
         String state = result.changed() ? "switched to" : "up to date at";
         print(state + " revision " + revision + " (" + Values.count(count, "file") + ")", json -> {
-            json.writeNumberField("revision", revision);
-            json.writeNumberField("files", count);
-            json.writeBooleanField("changed", result.changed());
+            json.writeNumberProperty("revision", revision);
+            json.writeNumberProperty("files", count);
+            json.writeBooleanProperty("changed", result.changed());
         });
     }
 }
