@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -281,6 +282,8 @@ public final class KvHttp {
                     parser.skipChildren();
                 }
             }
+        } catch (JacksonException malformed) {
+            throw new IOException(malformed);
         }
         return fields;
     }
@@ -306,6 +309,8 @@ public final class KvHttp {
                     parser.skipChildren();
                 }
             }
+        } catch (JacksonException malformed) {
+            throw new IOException(malformed);
         }
         return more ? cursor : null;
     }

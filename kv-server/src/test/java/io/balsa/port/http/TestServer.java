@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -241,7 +242,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
         public JsonNode json() {
             try {
                 return JSON.readTree(body);
-            } catch (IOException notJson) {
+            } catch (JacksonException notJson) {
                 throw new AssertionError(text(), notJson);
             }
         }

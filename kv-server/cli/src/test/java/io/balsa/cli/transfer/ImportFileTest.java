@@ -15,7 +15,9 @@ import io.balsa.cli.support.Progress;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.SequenceInputStream;
 import java.io.Writer;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
@@ -156,6 +158,31 @@ final class ImportFileTest {
             byte[] corrupt = sample.clone();
             corrupt[at] = (byte) 0xc0;
             assertThatThrownBy(() -> load(corrupt)).as("byte %d", at).isInstanceOf(InvalidFileException.class);
+        }
+    }
+
+    @Test
+    void unsupportedByteOrderIsRejected() {
+        assertRejected("\0\0{\0", "line 1: this is not UTF-8 text");
+    }
+
+    @Test
+    void parserLimitsAreReportedAsErrorsOfTheFile() {
+        assertRejected("{\"kvs\":[],\"other\":" + "[".repeat(2_000), "invalid JSON", "nesting depth");
+        assertRejected("1".repeat(2_000), "does not start with a JSON object or array");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"    ", "{\"key\":\"a"})
+    void failureOfTheInputIsNotASyntaxError(String start) throws IOException {
+        InputStream closed = InputStream.nullInputStream();
+        closed.close();
+        byte[] readable = (" ".repeat(100) + start).getBytes(UTF_8);
+        try (ImportFile file =
+                new ImportFile(options, new Progress(new PrintWriter(Writer.nullWriter())), warnings::add)) {
+            assertThatThrownBy(() -> file.load(new SequenceInputStream(new ByteArrayInputStream(readable), closed)))
+                    .isExactlyInstanceOf(IOException.class)
+                    .hasMessage("Stream closed");
         }
     }
 

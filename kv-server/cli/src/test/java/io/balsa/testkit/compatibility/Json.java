@@ -2,7 +2,6 @@ package io.balsa.testkit.compatibility;
 
 import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -79,8 +79,8 @@ public final class Json {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json)) {
             parser.nextToken();
             return value(parser);
-        } catch (IOException broken) {
-            throw new UncheckedIOException("not JSON: " + json, broken);
+        } catch (IOException | JacksonException broken) {
+            throw new IllegalArgumentException("not JSON: " + json, broken);
         }
     }
 
@@ -119,13 +119,11 @@ public final class Json {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
             write(value, json);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
         }
         return text.toString();
     }
 
-    private static void write(@Nullable Object value, JsonGenerator json) throws IOException {
+    private static void write(@Nullable Object value, JsonGenerator json) {
         if (value instanceof Map<?, ?> object) {
             json.writeStartObject();
             for (Map.Entry<?, ?> field : object.entrySet()) {
@@ -139,8 +137,12 @@ public final class Json {
                 write(element, json);
             }
             json.writeEndArray();
+        } else if (value instanceof Boolean flag) {
+            json.writeBoolean(flag);
+        } else if (value instanceof Number number) {
+            json.writeNumber(number.toString());
         } else {
-            json.writeObject(value);
+            json.writeString((String) value);
         }
     }
 
