@@ -168,7 +168,7 @@ final class ImportFileTest {
 
     @Test
     void parserLimitsAreReportedAsErrorsOfTheFile() {
-        assertRejected("{\"kvs\":[],\"other\":" + "[".repeat(2_000), "invalid JSON", "nesting depth");
+        assertRejected("{\"header\":{\"other\":" + "[".repeat(2_000), "invalid JSON", "nesting depth");
         assertRejected("1".repeat(2_000), "does not start with a JSON object or array");
     }
 

@@ -43,7 +43,8 @@ class AuditTest {
             JsonNode entry = new ObjectMapper().readTree(line);
             assertThat(entry.path("from").asString()).isEqualTo("127.0.0.1");
             lines.add(entry.path("what").asString() + " " + entry.path("on").asString() + " "
-                    + entry.path("status").asInt() + " " + entry.path("problem").asString());
+                    + entry.path("status").asInt() + " "
+                    + entry.required("problem").asString("null"));
         }
         assertThat(lines)
                 .containsExactly(

@@ -320,8 +320,8 @@ class LockContractTest {
                 .isEqualTo(200);
         JsonNode hold =
                 server.get("/v1/lock-history?name=why").json().path("holders").path(0);
-        assertThat(hold.path("reportedCause").asString()).isEqualTo(cause);
-        assertThat(hold.path("reportedText").asString()).isEqualTo(text);
+        assertThat(hold.required("reportedCause").asString("null")).isEqualTo(cause);
+        assertThat(hold.required("reportedText").asString("null")).isEqualTo(text);
     }
 
     @Test
