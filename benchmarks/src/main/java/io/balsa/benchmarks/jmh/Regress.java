@@ -123,7 +123,7 @@ public final class Regress {
     private static void parameters(JsonParser json, Map<String, String> parameters) throws IOException {
         while (json.nextToken() != JsonToken.END_OBJECT) {
             String name = json.currentName();
-            parameters.put(name, json.nextTextValue());
+            parameters.put(name, json.nextStringValue());
         }
     }
 
