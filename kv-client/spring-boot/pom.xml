@@ -18,16 +18,18 @@
     <excludePackageNames>io.balsa.spring.internal.*:org.springframework.*</excludePackageNames>
     <spring-boot-oldest.version>3.5.0</spring-boot-oldest.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <shedlock.version>6.9.2</shedlock.version>
     <!-- The newest version on Maven Central. -->
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
+    <jasypt-core.version>1.9.3</jasypt-core.version>
     <!-- The versions for Spring Boot 3 and 4. -->
     <spring-integration-6.version>6.5.10</spring-integration-6.version>
     <spring-integration-7.version>7.2.1</spring-integration-7.version>
     <spring-cloud-4.version>4.3.3</spring-cloud-4.version>
     <spring-cloud-5.version>5.1.1</spring-cloud-5.version>
-    <!-- 4.0.4 does not start with Spring Boot 4.2. -->
-    <jasypt.version>3.0.5</jasypt.version>
+    <shedlock-6.version>6.9.2</shedlock-6.version>
+    <shedlock.version>7.12.0</shedlock.version>
+    <jasypt-3.version>3.0.5</jasypt-3.version>
+    <jasypt.version>7.3.0</jasypt.version>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -154,6 +156,13 @@
       <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Encrypts values in a format that every version of jasypt-spring-boot reads. -->
+    <dependency>
+      <groupId>org.jasypt</groupId>
+      <artifactId>jasypt</artifactId>
+      <version>${jasypt-core.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
@@ -260,6 +269,10 @@
             <exclude>org.slf4j:*</exclude>
             <exclude>org.apache.logging.log4j:*</exclude>
             <exclude>com.fasterxml.jackson*:*</exclude>
+            <exclude>tools.jackson*:*</exclude>
+            <exclude>com.github.ulisesbocchio:*</exclude>
+            <exclude>net.javacrumbs.shedlock:shedlock-core</exclude>
+            <exclude>net.javacrumbs.shedlock:shedlock-spring</exclude>
             <exclude>jakarta.annotation:*</exclude>
             <exclude>org.yaml:*</exclude>
           </classpathDependencyExcludes>
@@ -290,6 +303,22 @@
                   <groupId>org.springframework.cloud</groupId>
                   <artifactId>spring-cloud-context</artifactId>
                   <version>${spring-cloud-4.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>com.github.ulisesbocchio</groupId>
+                  <artifactId>jasypt-spring-boot</artifactId>
+                  <version>${jasypt-3.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>net.javacrumbs.shedlock</groupId>
+                  <artifactId>shedlock-spring</artifactId>
+                  <version>${shedlock-6.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>org.springframework</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
               <!-- Slower tests that exercise nothing specific to a version run only once. -->
@@ -323,6 +352,22 @@
                   <groupId>org.springframework.cloud</groupId>
                   <artifactId>spring-cloud-context</artifactId>
                   <version>${spring-cloud-5.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>com.github.ulisesbocchio</groupId>
+                  <artifactId>jasypt-spring-boot</artifactId>
+                  <version>${jasypt.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>net.javacrumbs.shedlock</groupId>
+                  <artifactId>shedlock-spring</artifactId>
+                  <version>${shedlock.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>org.springframework</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
               <systemPropertyVariables>

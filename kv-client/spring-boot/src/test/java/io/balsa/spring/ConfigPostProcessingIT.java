@@ -4,6 +4,7 @@ import static io.balsa.spring.ConfigFiles.details;
 import static io.balsa.spring.Instance.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.balsa.junit.BalsaCluster;
 import io.balsa.junit.TestCluster;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -423,6 +425,10 @@ class ConfigPostProcessingIT {
     @ParameterizedTest
     @CsvSource({"CIPHER, false", "CIPHER, true", "JASYPT, false", "OWN_WRAPPER, false", "OWN_COPY, false"})
     void pushesArriveAfterARestart(Encryption encryption, boolean bootstrap) throws Exception {
+        assumeFalse(
+                encryption == Encryption.JASYPT
+                        && SpringBootVersion.getVersion().startsWith("4."),
+                "jasypt 7.3.0 overflows the stack in a restart that follows a refresh, also without Balsa");
         files.push("application.yml", "host: db0");
         List<Object> beans = new ArrayList<>(List.of(Refreshable.class, RestartEndpoint.class));
         beans.addAll(encryption.enable());

@@ -38,6 +38,7 @@ enum Encryption {
             "encrypt.key=example",
             "jasypt.encryptor.password=example",
             "jasypt.encryptor.algorithm=PBEWithMD5AndDES",
+            "jasypt.encryptor.key-obtention-iterations=1000",
             "jasypt.encryptor.iv-generator-classname=org.jasypt.iv.NoIvGenerator");
 
     private static final String REVERSED = "reversed:";
