@@ -337,6 +337,22 @@ public sealed interface Command
             return Stream.concat(then.stream(), otherwise.stream());
         }
 
+        /** Returns whether an append in either branch, at any depth, creates a lease. */
+        public boolean mayCreateLease() {
+            return createsLease(then) || createsLease(otherwise);
+        }
+
+        private static boolean createsLease(List<TxnOperation> operations) {
+            for (TxnOperation operation : operations) {
+                if ((operation instanceof TxnOperation.Append append && append.ttlMillis() != 0)
+                        || (operation instanceof TxnOperation.Nested nested
+                                && nested.txn().mayCreateLease())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
         /** Returns whether this is a conditional write of a few single keys. */
         private boolean isSmall() {
             boolean isSmall = conditions.size() + Math.max(then.size(), otherwise.size()) <= SMALL_ENTRIES_MAX;
@@ -388,7 +404,9 @@ public sealed interface Command
                         version,
                         condition instanceof TxnCondition.SingleKey single
                                 ? single.key().commandVersion()
-                                : condition.range().commandVersion());
+                                : condition instanceof TxnCondition.OnEachKey
+                                        ? condition.range().commandVersion()
+                                        : CommandVersions.TXN_LOCKS);
             }
             return Math.max(version, Math.max(keyVersion(then), keyVersion(otherwise)));
         }
@@ -408,6 +426,8 @@ public sealed interface Command
                     version = Math.max(version, get.read().range().commandVersion());
                 } else if (operation instanceof TxnOperation.DeleteRange delete) {
                     version = Math.max(version, delete.range().commandVersion());
+                } else if (operation instanceof TxnOperation.Append) {
+                    version = Math.max(version, CommandVersions.TXN_LOCKS);
                 } else {
                     version = Math.max(
                             version, ((TxnOperation.Nested) operation).txn().version());
@@ -448,6 +468,10 @@ public sealed interface Command
 
         /** Returns the key that this append creates when it is applied at {@code revision}. */
         public Key keyAt(long revision) {
+            return keyAt(prefix, revision);
+        }
+
+        public static Key keyAt(Key prefix, long revision) {
             byte[] key = Arrays.copyOf(prefix.sharedBytes(), prefix.length() + DIGITS);
             long rest = revision;
             for (int at = key.length - 1; at >= prefix.length(); at--) {

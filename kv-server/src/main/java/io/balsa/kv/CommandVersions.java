@@ -74,6 +74,9 @@ public final class CommandVersions {
     /** {@link LeaseCommand.KeepAliveAll}. */
     public static final int COMBINED_RENEWALS = 11;
 
+    /** Appends in transactions, and conditions on locks and on the number of keys. */
+    public static final int TXN_LOCKS = 11;
+
     /**
      * The version that every server supports. A cluster starts at {@link #INITIAL}, or at the version of its stored data,
      * and its first leader raises it to this one.

@@ -5,25 +5,63 @@ import org.jspecify.annotations.Nullable;
 
 /** A comparison that selects which branch of a {@link Command.Txn} is executed. */
 public sealed interface TxnCondition {
-    /**
-     * Returns the keys to test. The condition must hold for every key in the range. An empty range is tested like one
-     * missing key.
-     */
+    /** Returns the keys that the condition reads, or the name of its lock. */
     KeyRange range();
 
-    /** Tests the condition against a key's current state, which is null if the key does not exist. */
-    boolean holds(@Nullable KeyValue current);
+    /** A condition that must hold for every key in its range. An empty range is tested like one missing key. */
+    sealed interface OnEachKey extends TxnCondition {
+        /** Tests the condition against a key's current state, which is null if the key does not exist. */
+        boolean holds(@Nullable KeyValue current);
+    }
 
     /**
-     * An equality test on one key. All other conditions require command version
+     * An equality test on one key. All other conditions require at least command version
      * {@link CommandVersions#TXN_RANGES}.
      */
-    sealed interface SingleKey extends TxnCondition {
+    sealed interface SingleKey extends OnEachKey {
         Key key();
 
         @Override
         default KeyRange range() {
             return KeyRange.of(key());
+        }
+    }
+
+    /** A condition on the queue of a lock. */
+    sealed interface OnLock extends TxnCondition {
+        Key name();
+
+        @Override
+        default KeyRange range() {
+            return KeyRange.of(name());
+        }
+    }
+
+    /** Holds if the lock is held with this fencing token, or is free if that is 0. */
+    record HolderIs(Key name, long fence) implements OnLock {
+        public HolderIs {
+            LeaseCommand.checkLock(name);
+        }
+    }
+
+    /**
+     * Holds if the lock's holder and all waiters up to the entry {@code fence} have this value, which lets readers pass
+     * together. It fails if that entry is not among the first {@value #ENTRIES_MAX}.
+     *
+     * @param fence an entry of the queue, or 0 for the whole queue, which may be empty
+     */
+    record QueueValuesAre(Key name, long fence, ByteBuffer value) implements OnLock {
+        public static final int ENTRIES_MAX = 64;
+
+        public QueueValuesAre {
+            LeaseCommand.checkLock(name);
+        }
+    }
+
+    /** Compares the number of keys in a range. */
+    record CompareCount(KeyRange range, Relation relation, long operand) implements TxnCondition {
+        public boolean holds(long count) {
+            return relation.holds(Long.compare(count, operand));
         }
     }
 
@@ -62,7 +100,7 @@ public sealed interface TxnCondition {
     }
 
     /** Compares a numeric field, such as the version, of each key in a range. All fields of a missing key are 0. */
-    record CompareNumber(KeyRange range, Target target, Relation relation, long operand) implements TxnCondition {
+    record CompareNumber(KeyRange range, Target target, Relation relation, long operand) implements OnEachKey {
         @Override
         public boolean holds(@Nullable KeyValue current) {
             return relation.holds(Long.compare(current == null ? 0 : target.of(current), operand));
@@ -70,7 +108,7 @@ public sealed interface TxnCondition {
     }
 
     /** Compares the value of each key in a range as unsigned bytes. A missing key fails every relation. */
-    record CompareValue(KeyRange range, Relation relation, ByteBuffer operand) implements TxnCondition {
+    record CompareValue(KeyRange range, Relation relation, ByteBuffer operand) implements OnEachKey {
         @Override
         public boolean holds(@Nullable KeyValue current) {
             return current != null && relation.holds(RangeRead.compareUnsigned(current.value(), operand));

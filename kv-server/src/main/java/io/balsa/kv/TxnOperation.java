@@ -24,6 +24,7 @@ public sealed interface TxnOperation {
 
     default boolean hasOneKey() {
         return this instanceof SingleKey
+                || this instanceof Append
                 || (this instanceof GetRange get && get.read().range().singleKey() != null)
                 || (this instanceof DeleteRange delete && delete.range().singleKey() != null);
     }
@@ -143,6 +144,42 @@ public sealed interface TxnOperation {
         }
     }
 
+    /**
+     * Creates a sequential key, as {@code append} does alone. The transaction is rejected with
+     * {@link Outcome.PreconditionFailed} if that key exists, if another operation changes it, or if a second append
+     * would create a lease, because a new lease's ID is the transaction's revision.
+     *
+     * @param lease an existing lease to attach the key to; 0 for none
+     * @param ttlMillis the TTL of a new lease for the key; 0 for none
+     * @param isGranted whether that new lease is an ordinary one, as if it had been granted. Otherwise it is the key's own
+     *     TTL, which ends with the key and survives a restore
+     */
+    record Append(Command.Append append, long lease, long ttlMillis, boolean isGranted) implements TxnOperation {
+        public Append {
+            if (lease < 0 || (lease != 0 && ttlMillis != 0) || (isGranted && ttlMillis == 0)) {
+                throw new IllegalArgumentException("specify at most one of a lease ID and a TTL");
+            }
+            if (ttlMillis != 0) {
+                LeaseCommand.checkTtl(ttlMillis);
+            }
+        }
+
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.onAppend(this);
+        }
+
+        @Override
+        public boolean writes() {
+            return true;
+        }
+
+        @Override
+        public boolean mayGrowState() {
+            return true;
+        }
+    }
+
     /** Reads or counts the keys of a range. */
     record GetRange(RangeRead read) implements TxnOperation {
         @Override
@@ -207,6 +244,8 @@ public sealed interface TxnOperation {
         R onIncrement(Increment increment);
 
         R onUpdate(Update update);
+
+        R onAppend(Append append);
 
         R onGetRange(GetRange get);
 

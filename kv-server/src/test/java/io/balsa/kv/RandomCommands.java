@@ -97,7 +97,11 @@ public final class RandomCommands {
         return LeaseCommand.TTL_MILLIS_MIN + random.nextInt(4) * 500L;
     }
 
+    /** Returns a lock's value, which is often empty, so that neighbors in a queue have the same one. */
     private ByteBuffer holder() {
+        if (random.nextBoolean()) {
+            return ByteBuffer.allocate(0);
+        }
         ByteBuffer value = value();
         return value.remaining() > LeaseCommand.HOLDER_BYTES_MAX ? value.limit(1) : value;
     }
@@ -126,7 +130,7 @@ public final class RandomCommands {
         return put(revision);
     }
 
-    private Command append() {
+    private Command.Append append() {
         return new Command.Append(Key.of(bytes(1, Command.Append.PREFIX_BYTES_MAX)), value());
     }
 
@@ -144,7 +148,14 @@ public final class RandomCommands {
 
     private TxnCondition condition(long revision) {
         Key key = keyOrCounter();
-        return switch (random.nextInt(6)) {
+        return switch (random.nextInt(9)) {
+            case 6 -> new TxnCondition.HolderIs(lock(), random.nextBoolean() ? 0 : lease(revision));
+            case 7 -> new TxnCondition.QueueValuesAre(lock(), random.nextBoolean() ? 0 : lease(revision), holder());
+            case 8 -> {
+                TxnCondition.Relation[] relations = TxnCondition.Relation.values();
+                yield new TxnCondition.CompareCount(
+                        range(), relations[random.nextInt(relations.length)], random.nextInt(4));
+            }
             case 0 -> new TxnCondition.Exists(key, random.nextBoolean());
             case 1 -> new TxnCondition.ValueIs(key, value());
             case 2 -> {
@@ -162,7 +173,8 @@ public final class RandomCommands {
         Set<Key> written = new HashSet<>();
         for (int left = random.nextInt(6); left > 0; left--) {
             Key key = keyOrCounter();
-            TxnOperation operation = switch (random.nextInt(5)) {
+            TxnOperation operation = switch (random.nextInt(6)) {
+                case 5 -> appendInTransaction(revision);
                 case 0 -> new TxnOperation.Put(key, value(), random.nextInt(3) == 0 ? lease(revision) : 0);
                 case 1 -> new TxnOperation.Delete(key);
                 case 2 ->
@@ -174,6 +186,11 @@ public final class RandomCommands {
             }
         }
         return operations;
+    }
+
+    private TxnOperation appendInTransaction(long revision) {
+        int kind = random.nextInt(4);
+        return new TxnOperation.Append(append(), kind == 1 ? lease(revision) : 0, kind > 1 ? ttl() : 0, kind == 3);
     }
 
     private Key keyOrCounter() {

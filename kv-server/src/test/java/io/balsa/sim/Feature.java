@@ -59,7 +59,10 @@ enum Feature {
     COMMIT_NOTICES,
 
     /** Several leases are renewed by one command. */
-    COMBINED_RENEWALS;
+    COMBINED_RENEWALS,
+
+    /** Readers and writers whose transactions test locks and counts; see {@link PermitWorkload}. */
+    PERMITS;
 
     static final Set<Feature> ALL = Set.of(values());
 }

@@ -32,7 +32,8 @@ public final class FrozenRuns {
             Map.entry(Feature.LEADER_STALLS, 1_200_000_000L),
             Map.entry(Feature.STEP_DOWN, 10_000_000_000L),
             Map.entry(Feature.COMMIT_NOTICES, 13_000_000_000L),
-            Map.entry(Feature.COMBINED_RENEWALS, 14_000_000_000L));
+            Map.entry(Feature.COMBINED_RENEWALS, 14_000_000_000L),
+            Map.entry(Feature.PERMITS, 15_000_000_000L));
 
     private FrozenRuns() {}
 

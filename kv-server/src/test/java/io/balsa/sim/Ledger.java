@@ -92,6 +92,8 @@ final class Ledger {
                     : inner;
             if (plain instanceof Command.Append append) {
                 keys.add(append.keyAt(revision));
+            } else if (plain instanceof Command.Txn txn && txn.mayCreateLease()) {
+                keys.add(((TxnOperation.Append) txn.then().getFirst()).append().keyAt(revision));
             }
         } catch (MalformedCommandException impossible) {
             throw new AssertionError("a simulated client sent a malformed command", impossible);

@@ -7,6 +7,7 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
 import io.balsa.node.loop.Input;
@@ -99,11 +100,17 @@ final class SimulatedCaller {
 
     /** Waits up to {@code millis} for a lock, and reports the state of the lease's queue entry. */
     void awaitLock(long lease, int millis, Consumer<QueryResult.QueueEntry> onResult, Runnable onFailure) {
+        awaitLock(
+                lease, lease % 2 == 0 ? LockWait.SERVER_RENEWED : LockWait.CLIENT_RENEWED, millis, onResult, onFailure);
+    }
+
+    void awaitLock(
+            long lease, LockWait kind, int millis, Consumer<QueryResult.QueueEntry> onResult, Runnable onFailure) {
         send(
                 "waits for " + lease,
                 millis * 1_000L,
                 onFailure,
-                (server, reply) -> loop -> loop.awaitLock(lease, lease % 2 == 0, Math.max(1, millis / 10), result -> {
+                (server, reply) -> loop -> loop.awaitLock(lease, kind, Math.max(1, millis / 10), result -> {
                     boolean isValid = result instanceof ReadResult.Served && !server.diverged();
                     reply.accept(() -> {
                         if (isValid) {

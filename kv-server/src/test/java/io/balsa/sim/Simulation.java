@@ -88,6 +88,7 @@ public final class Simulation {
     private final List<WatchingClient> watchClients;
     private final List<LeaseHolder> leaseHolders;
     private final LockWorkload lockWorkload;
+    private final PermitWorkload permitWorkload;
     /** Null if this run never enables authentication. */
     private final @Nullable AccessWorkload accessWorkload;
 
@@ -140,6 +141,7 @@ public final class Simulation {
         watchClients = WatchingClient.of(this, seed);
         leaseHolders = LeaseHolder.of(this, seed);
         lockWorkload = new LockWorkload(this, seed);
+        permitWorkload = new PermitWorkload(this, seed);
         accessWorkload = AccessWorkload.of(this, seed);
         historyClients = HistoryClients.of(this, seed);
     }
@@ -189,6 +191,7 @@ public final class Simulation {
             watchClients.forEach(WatchingClient::start);
             leaseHolders.forEach(LeaseHolder::start);
             lockWorkload.start();
+            permitWorkload.start();
             if (accessWorkload != null) {
                 accessWorkload.start();
             }

@@ -10,12 +10,15 @@ import io.balsa.kv.TxnOperation;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes the transaction conditions and operations that command version 6 added, for {@link TxnCodec}; stateless. Each
+ * Encodes the transaction conditions and operations that command versions 6 and 11 added, for {@link TxnCodec}; stateless. Each
  * begins with a key length of 0 as a marker, which is invalid in the older formats. Enums are written as ordinals.
  *
  * <pre>
  *   condition   0:2 | kind:1 = 1  CompareNumber  range | relation:1 | target:1 | operand:8
  *                     kind:1 = 2  CompareValue   range | relation:1 | valueLength:4 | value
+ *                     kind:1 = 3  CompareCount   range | relation:1 | operand:8
+ *                     kind:1 = 4  HolderIs       nameLength:2 | name | fence:8
+ *                     kind:1 = 5  QueueValuesAre nameLength:2 | name | fence:8 | valueLength:4 | value
  *
  *   operation   0:2 | kind:1 = 1  Update         keyLength:2 | key | returnPrevious:1
  *                                                | hasValue:1 [ | valueLength:4 | value ]
@@ -24,6 +27,8 @@ import java.nio.ByteBuffer;
  *                     kind:1 = 3  GetRange       range | revision:8 | limit:8 | content:1 | order:1 | descending:1
  *                                                | modified min:8 | max:8 | created min:8 | max:8
  *                     kind:1 = 4  Nested         transaction
+ *                     kind:1 = 5  Append         prefixLength:2 | prefix | valueLength:4 | value
+ *                                                | lease:8 | ttlMillis:8 | isGranted:1
  *
  *   range       startLength:2 | start | hasEnd:1 [ | endLength:2 | end ]
  * </pre>
@@ -31,11 +36,15 @@ import java.nio.ByteBuffer;
 final class RangeCodec {
     private static final byte COMPARE_NUMBER = 1;
     private static final byte COMPARE_VALUE = 2;
+    private static final byte COMPARE_COUNT = 3;
+    private static final byte HOLDER_IS = 4;
+    private static final byte QUEUE_VALUES_ARE = 5;
 
     private static final byte UPDATE = 1;
     private static final byte DELETE_RANGE = 2;
     private static final byte GET_RANGE = 3;
     private static final byte NESTED = 4;
+    private static final byte APPEND = 5;
 
     private static final int HEAD_BYTES = 3;
 
@@ -52,25 +61,56 @@ final class RangeCodec {
 
     static long bytes(TxnCondition condition) {
         return HEAD_BYTES
-                + CommandCodec.rangeBytes(condition.range())
-                + 1
-                + (condition instanceof TxnCondition.CompareValue value
-                        ? 4L + value.operand().remaining()
-                        : 9);
+                + switch (condition) {
+                    case TxnCondition.CompareNumber number -> CommandCodec.rangeBytes(number.range()) + 10L;
+                    case TxnCondition.CompareValue value ->
+                        CommandCodec.rangeBytes(value.range())
+                                + 5L
+                                + value.operand().remaining();
+                    case TxnCondition.CompareCount count -> CommandCodec.rangeBytes(count.range()) + 9L;
+                    case TxnCondition.HolderIs holder -> 10L + holder.name().length();
+                    case TxnCondition.QueueValuesAre queue ->
+                        14L + queue.name().length() + queue.value().remaining();
+                    case TxnCondition.SingleKey _ -> throw new AssertionError("TxnCodec encodes this condition");
+                };
     }
 
     static void write(TxnCondition condition, ByteBuffer out) {
-        if (condition instanceof TxnCondition.CompareNumber number) {
-            CommandCodec.writeRange(number.range(), begin(COMPARE_NUMBER, out));
-            out.put(ordinal(number.relation())).put(ordinal(number.target())).putLong(number.operand());
-        } else if (condition instanceof TxnCondition.CompareValue value) {
-            CommandCodec.writeRange(value.range(), begin(COMPARE_VALUE, out));
-            TxnCodec.writeValue(value.operand(), out.put(ordinal(value.relation())));
+        switch (condition) {
+            case TxnCondition.CompareNumber number -> {
+                CommandCodec.writeRange(number.range(), begin(COMPARE_NUMBER, out));
+                out.put(ordinal(number.relation()))
+                        .put(ordinal(number.target()))
+                        .putLong(number.operand());
+            }
+            case TxnCondition.CompareValue value -> {
+                CommandCodec.writeRange(value.range(), begin(COMPARE_VALUE, out));
+                TxnCodec.writeValue(value.operand(), out.put(ordinal(value.relation())));
+            }
+            case TxnCondition.CompareCount count -> {
+                CommandCodec.writeRange(count.range(), begin(COMPARE_COUNT, out));
+                out.put(ordinal(count.relation())).putLong(count.operand());
+            }
+            case TxnCondition.HolderIs holder -> {
+                TxnCodec.writeKey(holder.name(), begin(HOLDER_IS, out));
+                out.putLong(holder.fence());
+            }
+            case TxnCondition.QueueValuesAre queue -> {
+                TxnCodec.writeKey(queue.name(), begin(QUEUE_VALUES_ARE, out));
+                TxnCodec.writeValue(queue.value(), out.putLong(queue.fence()));
+            }
+            case TxnCondition.SingleKey _ -> throw new AssertionError("TxnCodec encodes this condition");
         }
     }
 
     static TxnCondition readCondition(ByteBuffer in) throws MalformedCommandException {
         byte kind = in.get();
+        if (kind == HOLDER_IS) {
+            return new TxnCondition.HolderIs(CommandCodec.readKey(in), in.getLong());
+        }
+        if (kind == QUEUE_VALUES_ARE) {
+            return new TxnCondition.QueueValuesAre(CommandCodec.readKey(in), in.getLong(), CommandCodec.readValue(in));
+        }
         KeyRange range = CommandCodec.readRange(in);
         TxnCondition.Relation relation = constant(TxnCondition.Relation.values(), in);
         return switch (kind) {
@@ -78,6 +118,7 @@ final class RangeCodec {
                 new TxnCondition.CompareNumber(
                         range, constant(TxnCondition.Target.values(), in), relation, in.getLong());
             case COMPARE_VALUE -> new TxnCondition.CompareValue(range, relation, CommandCodec.readValue(in));
+            case COMPARE_COUNT -> new TxnCondition.CompareCount(range, relation, in.getLong());
             default -> throw new MalformedCommandException("unknown comparison type " + kind);
         };
     }
@@ -97,6 +138,12 @@ final class RangeCodec {
         if (operation instanceof TxnOperation.GetRange get) {
             return HEAD_BYTES + CommandCodec.rangeBytes(get.read().range()) + 3 + 6 * Long.BYTES;
         }
+        if (operation instanceof TxnOperation.Append append) {
+            return HEAD_BYTES
+                    + 23L
+                    + append.append().prefix().length()
+                    + append.append().value().remaining();
+        }
         return HEAD_BYTES + TxnCodec.bytes(((TxnOperation.Nested) operation).txn());
     }
 
@@ -110,6 +157,12 @@ final class RangeCodec {
         Long lease = update.lease();
         out.put(flag(lease != null));
         return lease == null ? out : out.putLong(lease);
+    }
+
+    static ByteBuffer write(TxnOperation.Append append, ByteBuffer out) {
+        TxnCodec.writeKey(append.append().prefix(), begin(APPEND, out));
+        TxnCodec.writeValue(append.append().value(), out);
+        return out.putLong(append.lease()).putLong(append.ttlMillis()).put(flag(append.isGranted()));
     }
 
     static ByteBuffer write(TxnOperation.DeleteRange delete, ByteBuffer out) {
@@ -153,6 +206,12 @@ final class RangeCodec {
                         CommandCodec.readFlag(in, "descending"),
                         new RangeRead.Revisions(in.getLong(), in.getLong()),
                         new RangeRead.Revisions(in.getLong(), in.getLong())));
+            case APPEND ->
+                new TxnOperation.Append(
+                        new Command.Append(CommandCodec.readKey(in), CommandCodec.readValue(in)),
+                        in.getLong(),
+                        in.getLong(),
+                        CommandCodec.readFlag(in, "isGranted"));
             case NESTED -> {
                 if (depth >= Command.Txn.DEPTH_MAX) {
                     throw new MalformedCommandException("transactions are nested too deeply");

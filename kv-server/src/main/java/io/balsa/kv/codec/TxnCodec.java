@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *                  kind:1 = 13 Nested          succeeded:1 | results
  * </pre>
  *
- * <p>{@link RangeCodec} encodes the conditions and operations of command version 6.
+ * <p>{@link RangeCodec} encodes the conditions and operations of command versions 6 and 11.
  */
 final class TxnCodec {
     private static final byte MOD_REVISION = 1;
@@ -158,6 +158,11 @@ final class TxnCodec {
         @Override
         public ByteBuffer onUpdate(TxnOperation.Update update) {
             return RangeCodec.write(update, out);
+        }
+
+        @Override
+        public ByteBuffer onAppend(TxnOperation.Append append) {
+            return RangeCodec.write(append, out);
         }
 
         @Override

@@ -9,6 +9,7 @@ import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Query;
 import io.balsa.kv.Role;
+import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import java.util.List;
 import java.util.stream.Stream;
@@ -125,10 +126,15 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     /** Checks the conditions and both branches. Conditions need read permission, because they reveal key contents. */
     @Override
     public Boolean onTxn(Command.Txn txn) {
-        return txn.conditions().stream()
-                        .allMatch(condition -> access.isUserPermitted(user, Role.Permission.READ, condition.range()))
+        return txn.conditions().stream().allMatch(this::isPermitted)
                 && areAllPermitted(txn.then())
                 && areAllPermitted(txn.otherwise());
+    }
+
+    private boolean isPermitted(TxnCondition condition) {
+        return condition instanceof TxnCondition.OnLock lock
+                ? maySeeLock(lock.name())
+                : access.isUserPermitted(user, Role.Permission.READ, condition.range());
     }
 
     private boolean areAllPermitted(List<TxnOperation> operations) {
@@ -145,6 +151,9 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
         if (operation instanceof TxnOperation.DeleteRange delete) {
             return access.isUserPermitted(user, Role.Permission.WRITE, delete.range())
                     && (!delete.returnPrevious() || access.isUserPermitted(user, Role.Permission.READ, delete.range()));
+        }
+        if (operation instanceof TxnOperation.Append append) {
+            return onAppend(append.append()) && (append.lease() == 0 || mayAttachTo(append.lease()));
         }
         Key key = ((TxnOperation.SingleKey) operation).key();
         if (operation instanceof TxnOperation.Update update) {

@@ -66,6 +66,9 @@ public final class HistoryCost {
         for (TxnOperation operation : branch) {
             if (operation instanceof TxnOperation.DeleteRange delete) {
                 cost.addRange(delete.range());
+            } else if (operation instanceof TxnOperation.Append append) {
+                cost.add(Tables.keyRecord(append.append().keyAt(0)), RecordedChange.NO_VERSION);
+                cost.bytes += NEW_RECORD_BYTES + append.append().value().remaining();
             } else if (operation instanceof TxnOperation.SingleKey single && operation.writes()) {
                 cost.addKey(single.key());
                 cost.bytes += operation instanceof TxnOperation.Delete ? 0 : NEW_RECORD_BYTES;

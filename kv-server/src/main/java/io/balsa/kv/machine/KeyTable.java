@@ -245,14 +245,16 @@ final class KeyTable {
      * leases before any is detached from its old one. A lease created by a put with a TTL is removed with its last key,
      * so detaching first could remove a lease that another key is about to use. Many changes are written as
      * pending steps.
+     *
+     * @param ownKey a new key whose lease already names it as its own, or null
      */
-    void setAll(Map<Key, @Nullable KeyValue> changed, Iterable<Key> order) {
+    void setAll(Map<Key, @Nullable KeyValue> changed, Iterable<Key> order, @Nullable Key ownKey) {
         Map<Key, Long> formerLeases = new TreeMap<>();
         Consumer<Key> write = key -> {
             KeyValue next = changed.get(key);
             long from = lease(replace(key, next));
             long to = next == null ? 0 : next.lease();
-            if (from != to) {
+            if (from != to && !key.equals(ownKey)) {
                 moveLease(key, 0, to);
                 formerLeases.put(key, from);
             }

@@ -99,7 +99,7 @@ public final class KvStateMachine {
                 query -> lookupEarlierAttempt(query.command(), query.since()));
         this.keys = new KeyTable(records, revision, leaseTable, recorder, rules, pending);
         this.statistics = new LeaseStatistics(leaseTable);
-        this.transactions = new Transactions(state, keys, history, revision);
+        this.transactions = new Transactions(state, keys, leaseTable, locks, history, revision);
         this.readAhead = new ReadAhead(state, records, leaseTable, revision);
         this.idempotency =
                 new IdempotencyTable(records, revision, rules, limits.idempotencyRecords(), limits.idempotencyBytes());
@@ -444,7 +444,7 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onTxn(Command.Txn txn) {
-            return transactions.commit(txn);
+            return transactions.commit(txn, owner());
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.balsa.kv.machine;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.LockListener;
+import io.balsa.kv.TxnCondition;
 import io.balsa.kv.Waiter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +43,30 @@ final class LockTable {
     long holder(Key name) {
         byte[] queue = records.get(Tables.lockRecord(name));
         return queue == null ? 0 : Tables.number(queue, 0);
+    }
+
+    boolean satisfies(TxnCondition.OnLock condition) {
+        long holder = holder(condition.name());
+        return switch (condition) {
+            case TxnCondition.HolderIs expected -> holder == expected.fence();
+            case TxnCondition.QueueValuesAre expected -> haveValue(holder, expected.fence(), expected.value());
+        };
+    }
+
+    /** Returns whether the entries from {@code first} to {@code last}, or to the end if that is 0, all have the value. */
+    private boolean haveValue(long first, long last, ByteBuffer value) {
+        long next = first;
+        for (int seen = 0; next != 0 && seen < TxnCondition.QueueValuesAre.ENTRIES_MAX; seen++) {
+            StoredLease lease = findQueued(next);
+            if (lease == null || !queueEntryOf(lease).value().equals(value)) {
+                return false;
+            }
+            if (next == last) {
+                return true;
+            }
+            next = queueEntryOf(lease).next();
+        }
+        return next == 0 && last == 0;
     }
 
     /** Returns the value that the holder supplied when it requested the lock. */

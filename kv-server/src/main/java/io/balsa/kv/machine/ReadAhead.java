@@ -59,8 +59,8 @@ final class ReadAhead {
         if (largeDelete != null) {
             return largeDelete.proceed(workMax);
         }
-        if (needsLeaseId) {
-            return leases.findUnusedId(revision.last() + 1, workMax);
+        if (needsLeaseId && !leases.findUnusedId(revision.last() + 1, workMax)) {
+            return false;
         }
         long before = state.work();
         while (!unread.isEmpty() && state.work() - before < workMax) {
@@ -101,6 +101,7 @@ final class ReadAhead {
                 if (keys.size() * LARGEST_VALUE_WORK > workMax) {
                     unread.addAll(new TreeSet<>(keys));
                 }
+                needsLeaseId = txn.mayCreateLease();
             } else {
                 needsLeaseId = grantsLease(decoded);
             }
@@ -130,7 +131,9 @@ final class ReadAhead {
     /** Collects the keys that a transaction may access. Range reads are skipped, because their size is limited. */
     private void collect(Command.Txn txn, List<Key> keys) {
         for (TxnCondition condition : txn.conditions()) {
-            collectIfSingle(condition.range(), keys);
+            if (!(condition instanceof TxnCondition.OnLock)) {
+                collectIfSingle(condition.range(), keys);
+            }
         }
         for (List<TxnOperation> branch : List.of(txn.then(), txn.otherwise())) {
             for (TxnOperation operation : branch) {

@@ -190,6 +190,8 @@ public final class RenewalForecast {
                     noteAttachment(put.lease(), caller);
                 } else if (operation instanceof TxnOperation.Update update && update.lease() != null) {
                     noteAttachment(update.lease(), caller);
+                } else if (operation instanceof TxnOperation.Append append) {
+                    noteAttachment(append.lease(), caller);
                 } else if (operation instanceof TxnOperation.Nested nested) {
                     noteAttachments(nested.txn(), caller);
                 }

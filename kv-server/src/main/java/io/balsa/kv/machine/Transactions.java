@@ -31,17 +31,26 @@ final class Transactions {
 
     private final MeteredState state;
     private final KeyTable keys;
+    private final LeaseTable leases;
+    private final LockTable locks;
     private final History history;
     private final Revision revision;
 
-    Transactions(MeteredState state, KeyTable keys, History history, Revision revision) {
+    Transactions(
+            MeteredState state, KeyTable keys, LeaseTable leases, LockTable locks, History history, Revision revision) {
         this.state = state;
         this.keys = keys;
+        this.leases = leases;
+        this.locks = locks;
         this.history = history;
         this.revision = revision;
     }
 
-    Outcome commit(Command.Txn txn) {
+    /** Executes a transaction. {@code owner} owns a lease that it creates. */
+    Outcome commit(Command.Txn txn, @Nullable String owner) {
+        if (txn.mayCreateLease()) {
+            leases.skipIdsInUse(revision);
+        }
         Draft draft = new Draft();
         TxnResult.Nested result;
         try {
@@ -53,9 +62,16 @@ final class Transactions {
         if (rejection != null) {
             return rejection;
         }
+        StoredLease newLease = draft.newLease;
+        if (newLease != null) {
+            leases.add(newLease.withOwner(owner));
+        }
         // The keys are written in the order in which watches will see them: in operation order, or sorted by key for
         // a transaction without ranges.
-        keys.setAll(draft.changed, txn.usesRanges() ? draft.order : draft.changed.keySet());
+        keys.setAll(
+                draft.changed,
+                txn.usesRanges() ? draft.order : draft.changed.keySet(),
+                newLease == null ? null : newLease.ownKey());
         return new Outcome.Transacted(revision.last(), result.succeeded(), result.results());
     }
 
@@ -69,6 +85,8 @@ final class Transactions {
 
         private final List<KeyValue> created = new ArrayList<>();
         private final TxnRanges ranges = new TxnRanges(state, keys, history, revision.last());
+        private final List<Key> appended = new ArrayList<>();
+        private @Nullable StoredLease newLease;
         private long resultBytes;
 
         /**
@@ -90,9 +108,15 @@ final class Transactions {
         }
 
         private boolean holds(TxnCondition condition) {
-            if (condition instanceof TxnCondition.SingleKey singleKey) {
-                return keys.satisfies(singleKey);
-            }
+            return switch (condition) {
+                case TxnCondition.SingleKey singleKey -> keys.satisfies(singleKey);
+                case TxnCondition.OnEachKey each -> holdsForEachKey(each);
+                case TxnCondition.OnLock lock -> locks.satisfies(lock);
+                case TxnCondition.CompareCount count -> count.holds(ranges.count(count.range(), count.operand()));
+            };
+        }
+
+        private boolean holdsForEachKey(TxnCondition.OnEachKey condition) {
             boolean needsValues = condition instanceof TxnCondition.CompareValue;
             List<KeyValue> found = ranges.current(condition.range(), needsValues ? Long.MAX_VALUE : 0);
             for (KeyValue item : found) {
@@ -135,6 +159,30 @@ final class Transactions {
                     value != null ? value : Objects.requireNonNull(before).value(),
                     lease != null ? lease : Objects.requireNonNull(before).lease());
             return new TxnResult.Updated(update.returnPrevious() && before != null ? countInResult(before) : null);
+        }
+
+        @Override
+        public TxnResult onAppend(TxnOperation.Append append) {
+            long next = revision.next();
+            Key key = append.append().keyAt(next);
+            long ttlMillis = append.ttlMillis();
+            if (changed.containsKey(key) || keys.findMetadata(key) != null || (ttlMillis != 0 && newLease != null)) {
+                throw new RejectedException(new Outcome.PreconditionFailed(revision.last(), 0));
+            }
+            rejectIf(append.lease() == 0 ? null : keys.checkLease(append.lease(), key, null));
+            if (ttlMillis != 0) {
+                rejectIf(
+                        leases.isFull()
+                                ? new Outcome.LeasesFull(
+                                        revision.last(), leases.limits().leases(), false)
+                                : null);
+                newLease = append.isGranted()
+                        ? StoredLease.plain(next, leases.deadline(ttlMillis), ttlMillis)
+                        : StoredLease.forKey(key, next, leases.deadline(ttlMillis), ttlMillis);
+            }
+            write(key, null, append.append().value(), ttlMillis == 0 ? append.lease() : next);
+            appended.add(key);
+            return new TxnResult.Written(1, next);
         }
 
         @Override
@@ -221,6 +269,9 @@ final class Transactions {
         }
 
         private void change(Key key, @Nullable KeyValue next) {
+            if (appended.contains(key)) {
+                throw new RejectedException(new Outcome.PreconditionFailed(revision.last(), 0));
+            }
             changed.put(key, next);
             order.add(key);
         }

@@ -70,6 +70,17 @@ final class TxnRanges {
         return found;
     }
 
+    /** Counts the keys of a range, but stops once there are more than {@code enough}. */
+    long count(KeyRange range, long enough) {
+        int[] count = {0};
+        Queries.scan(state, Tables.keysFrom(range.start()), Tables.keysTo(range.end()), false, 0, (record, _) -> {
+            listed(record, ++count[0]);
+            return count[0] <= enough && keysExamined + count[0] <= Command.Txn.RANGE_KEYS_MAX;
+        });
+        examined(count[0]);
+        return count[0];
+    }
+
     /** Adds the first keys of a range by reading and keeping their whole records. Returns where the rest begins. */
     private byte[] addWhileKept(List<KeyValue> found, byte[] from, byte[] to, long keysMax) {
         byte[][] rest = {to};

@@ -322,9 +322,14 @@ class CommandCodecTest {
         if (command instanceof Command.Fenced fenced) {
             return hasLongBound(fenced.command());
         }
-        return command instanceof Command.DeleteRange delete
-                && (delete.range().start().length > 4_097
-                        || (delete.range().end() != null && delete.range().end().length > 4_097));
+        if (command instanceof Command.Txn txn) {
+            return txn.conditions().stream().anyMatch(condition -> hasLongBound(condition.range()));
+        }
+        return command instanceof Command.DeleteRange delete && hasLongBound(delete.range());
+    }
+
+    private static boolean hasLongBound(KeyRange range) {
+        return range.start().length > 4_097 || (range.end() != null && range.end().length > 4_097);
     }
 
     private static ByteBuffer buffer(byte[] bytes) {

@@ -102,6 +102,7 @@ class EveryCommandTest {
                 new TxnOperation.Update(KEY, VALUE, 7L, true),
                 new TxnOperation.GetRange(new RangeRead(RANGE, 0, RangeRead.Content.KEYS)),
                 new TxnOperation.DeleteRange(RANGE, true),
+                new TxnOperation.Append(new Command.Append(KEY, VALUE), 0, 1_000, true),
                 new TxnOperation.Nested(txn(new TxnOperation.Get(KEY))));
         for (TxnOperation operation : covering(TxnOperation.class, samples)) {
             assertRoundTrips(txn(operation));
@@ -115,6 +116,9 @@ class EveryCommandTest {
                 new TxnCondition.CompareValue(RANGE, TxnCondition.Relation.GREATER, VALUE),
                 new TxnCondition.FieldIs(KEY, TxnCondition.Field.VERSION, 7),
                 new TxnCondition.ValueIs(KEY, VALUE),
+                new TxnCondition.CompareCount(RANGE, TxnCondition.Relation.LESS, 7),
+                new TxnCondition.HolderIs(KEY, 7),
+                new TxnCondition.QueueValuesAre(KEY, 7, VALUE),
                 new TxnCondition.Exists(KEY, true));
         for (TxnCondition condition : covering(TxnCondition.class, samples)) {
             assertRoundTrips(new Command.Txn(List.of(condition), List.of(), List.of()));

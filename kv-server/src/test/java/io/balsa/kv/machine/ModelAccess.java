@@ -15,6 +15,7 @@ import io.balsa.kv.Outcome.AccessChanged.Result;
 import io.balsa.kv.Password;
 import io.balsa.kv.RandomCommands;
 import io.balsa.kv.Role;
+import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -215,7 +216,10 @@ final class ModelAccess {
             collectRequirements(fenced.command(), requirements, leases);
         } else if (command instanceof Command.Txn txn) {
             txn.conditions()
-                    .forEach(condition -> requirements.add(requirement(condition.range(), Role.Permission.READ)));
+                    .forEach(condition -> requirements.add(
+                            condition instanceof TxnCondition.OnLock
+                                    ? requirement(condition.range(), Role.Permission.READ, Role.Permission.LOCK)
+                                    : requirement(condition.range(), Role.Permission.READ)));
             txn.then().forEach(operation -> collectRequirements(operation, requirements, leases));
             txn.otherwise().forEach(operation -> collectRequirements(operation, requirements, leases));
         } else if (command instanceof LeaseCommand.Acquire acquire) {
@@ -233,6 +237,13 @@ final class ModelAccess {
     private static void collectRequirements(TxnOperation operation, List<Requirement> requirements, List<Long> leases) {
         if (operation instanceof TxnOperation.Nested nested) {
             collectRequirements(nested.txn(), requirements, leases);
+            return;
+        }
+        if (operation instanceof TxnOperation.Append append) {
+            collectRequirements(
+                    append.lease() == 0 ? append.append() : new Command.WithLease(append.lease(), 0, append.append()),
+                    requirements,
+                    leases);
             return;
         }
         KeyRange key = operation instanceof TxnOperation.GetRange get

@@ -5,6 +5,7 @@ import io.balsa.kv.KeyValue;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.TxnCondition;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,6 +67,18 @@ final class ModelLeases {
 
     long holder(Key lock) {
         return queues.containsKey(lock) ? queues.get(lock).get(0) : 0;
+    }
+
+    boolean holds(TxnCondition.OnLock condition) {
+        if (!(condition instanceof TxnCondition.QueueValuesAre expected)) {
+            return holder(condition.name()) == ((TxnCondition.HolderIs) condition).fence();
+        }
+        List<Long> queue = queues.getOrDefault(condition.name(), List.of());
+        int length = expected.fence() == 0 ? queue.size() : queue.indexOf(expected.fence()) + 1;
+        return (length > 0 || expected.fence() == 0)
+                && length <= TxnCondition.QueueValuesAre.ENTRIES_MAX
+                && queue.subList(0, length).stream()
+                        .allMatch(id -> get(id).value.equals(expected.value()));
     }
 
     @Nullable

@@ -32,6 +32,9 @@ final class ModelRanges {
             return ofKey.holds(keys.get(ofKey.key()));
         }
         List<KeyValue> found = within(condition.range(), keys);
+        if (condition instanceof TxnCondition.CompareCount count) {
+            return relates(count.relation(), Long.compare(found.size(), count.operand()));
+        }
         return found.isEmpty() ? compare(condition, null) : found.stream().allMatch(item -> compare(condition, item));
     }
 

@@ -15,6 +15,7 @@ import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.RandomCommands;
+import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
 import java.math.BigInteger;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -288,6 +290,12 @@ final class ModelStore {
             restore(transaction.before);
             return rejection;
         }
+        TxnOperation.Append leased = transaction.withNewLease;
+        if (leased != null && leased.isGranted()) {
+            leases.apply(new LeaseCommand.Grant(leased.ttlMillis()), revision, this::endRevision);
+        } else if (leased != null) {
+            leases.addKeyTtl(revision + 1, leased.ttlMillis());
+        }
         revision += keys.equals(transaction.before) ? 0 : 1;
         return new Outcome.Transacted(revision, result.succeeded(), result.results());
     }
@@ -304,12 +312,23 @@ final class ModelStore {
         @Nullable
         Outcome unreadable;
 
+        TxnOperation.@Nullable Append withNewLease;
+
+        private final Map<Key, KeyValue> appended = new HashMap<>();
         private long resultBytes;
 
         TxnResult.Nested run(Command.Txn txn) {
-            boolean succeeded = txn.conditions().stream().allMatch(condition -> ModelRanges.holds(condition, before));
+            boolean succeeded = txn.conditions().stream()
+                    .allMatch(condition -> condition instanceof TxnCondition.OnLock lock
+                            ? leases.holds(lock)
+                            : ModelRanges.holds(condition, before));
             List<TxnResult> results = new ArrayList<>();
-            (succeeded ? txn.then() : txn.otherwise()).forEach(operation -> results.add(operation.accept(this)));
+            (succeeded ? txn.then() : txn.otherwise()).forEach(operation -> {
+                results.add(operation.accept(this));
+                if (!keys.entrySet().containsAll(appended.entrySet())) {
+                    reject(new Outcome.PreconditionFailed(revision, 0));
+                }
+            });
             return new TxnResult.Nested(succeeded, results);
         }
 
@@ -351,6 +370,23 @@ final class ModelStore {
             checkLease(put.lease(), leases.isAlive(put.lease()), old);
             KeyValue next = replace(old, put.key(), put.value(), put.lease());
             return new TxnResult.Written(next.version(), next.createRevision());
+        }
+
+        @Override
+        public TxnResult onAppend(TxnOperation.Append append) {
+            byte[] digits = String.format("%020d", revision + 1).getBytes(StandardCharsets.US_ASCII);
+            Key key = Key.of(RandomCommands.concat(append.append().prefix().toBytes(), digits));
+            boolean addsLease = append.ttlMillis() != 0;
+            if (before.containsKey(key) || keys.containsKey(key) || (addsLease && withNewLease != null)) {
+                return reject(new Outcome.PreconditionFailed(revision, 0));
+            }
+            checkLease(append.lease(), leases.isAlive(append.lease()), null);
+            if (addsLease && leases.size() >= limits.leases()) {
+                return reject(new Outcome.LeasesFull(revision, limits.leases(), false));
+            }
+            withNewLease = addsLease ? append : withNewLease;
+            appended.put(key, replace(null, key, append.append().value(), addsLease ? revision + 1 : append.lease()));
+            return new TxnResult.Written(1, revision + 1);
         }
 
         @Override
