@@ -809,6 +809,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/lockInPath'
         - $ref: '#/components/parameters/place'
+        - $ref: '#/components/parameters/shared'
         - $ref: '#/components/parameters/lockWait'
         - $ref: '#/components/parameters/lockQueueShown'
         - $ref: '#/components/parameters/consistency'
@@ -1003,8 +1004,9 @@ paths:
         operation. The batch is redirected to the leader with 307 if all of its writes were rejected because this server is not
         the leader. Any server can serve a read-only batch.
 
-        A batch returns at most 2 MiB of keys and values. Reads beyond that limit fail with `batch_full` and can be retried. The
-        `raw` and `prev` options are not available in a batch.
+        A batch returns about 2 MiB of keys and values at most. Reads beyond that limit fail with `batch_full` and can be retried.
+        So do transactions that return values, which therefore run one at a time after the other operations. The options `raw`,
+        `prev` and `wait` are not available in a batch. Use a transaction to delete a prefix or to keep a key's lease.
       parameters:
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/consistency'
@@ -2330,6 +2332,14 @@ components:
       in: query
       description: The lease ID of the queue entry to wait for.
       schema: {type: integer, format: int64, minimum: 1}
+    shared:
+      name: shared
+      in: query
+      description: |
+        Lets the wait for `place` also succeed once all earlier entries have the same value, as readers of a read-write lock
+        do. The response then describes that entry, which need not hold the lock. Guard its writes with a transaction's
+        condition on the lock's `value`.
+      schema: {type: string, enum: ['', 'true', 'false']}
     fence:
       name: fence
       in: query
@@ -3782,7 +3792,13 @@ components:
               - $ref: '#/components/schemas/BatchPut'
               - $ref: '#/components/schemas/BatchGet'
               - $ref: '#/components/schemas/BatchDelete'
+              - $ref: '#/components/schemas/BatchAppend'
+              - $ref: '#/components/schemas/BatchTxn'
+              - $ref: '#/components/schemas/BatchGrant'
               - $ref: '#/components/schemas/BatchKeepAlive'
+              - $ref: '#/components/schemas/BatchRevoke'
+              - $ref: '#/components/schemas/BatchLock'
+              - $ref: '#/components/schemas/BatchUnlock'
     BinaryBatch:
       description: |
         A batch whose values need no escaping or base64. The fields, limits and errors are those of `Batch`, and the response
@@ -3793,8 +3809,9 @@ components:
         (4 bytes), and the content. Numbers are big-endian.
 
         The tags are 1 `op`, 2 `key`, 3 `value`, 4 `ifMatch`, 5 `ifNoneMatch`, 6 `idempotencyKey`, 7 `ttl`, 8 `lease`,
-        9 `fence` and 10 `writeId`. `value` holds any bytes, and `writeId` 32. `lease` is a number of 8 bytes. `ifMatch` and `ifNoneMatch` are a revision of
-        8 bytes, or empty for `*`. The other fields are UTF-8 text.
+        9 `fence`, 10 `writeId`, 11 `prefix`, 12 `name`, 13 `txn` and 14 `queue`. `value` holds any bytes, and `writeId` 32.
+        `lease` is a number of 8 bytes. `ifMatch` and `ifNoneMatch` are a revision of 8 bytes, or empty for `*`. `txn` is JSON, and
+        `queue` is empty. The other fields are UTF-8 text.
       type: string
       format: binary
     BinaryPage:
@@ -3843,6 +3860,71 @@ components:
         fence: {$ref: '#/components/schemas/Fence'}
         idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
         writeId: {$ref: '#/components/schemas/WriteId'}
+    BatchAppend:
+      type: object
+      additionalProperties: false
+      required: [op, prefix, value]
+      properties:
+        op: {type: string, const: append}
+        prefix: {type: string, minLength: 1}
+        value: {type: string}
+        encoding: {description: The encoding of `value`. The default is `utf8`., type: string, enum: [utf8, base64]}
+        ttl: {$ref: '#/components/schemas/Ttl'}
+        lease: {type: integer, format: int64, minimum: 1}
+        fence: {$ref: '#/components/schemas/Fence'}
+        idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
+        writeId: {$ref: '#/components/schemas/WriteId'}
+
+    BatchTxn:
+      type: object
+      additionalProperties: false
+      required: [op, txn]
+      properties:
+        op: {type: string, const: txn}
+        txn: {$ref: '#/components/schemas/Txn'}
+        fence: {$ref: '#/components/schemas/Fence'}
+        idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
+        writeId: {$ref: '#/components/schemas/WriteId'}
+
+    BatchGrant:
+      type: object
+      additionalProperties: false
+      required: [op, ttl]
+      properties:
+        op: {type: string, const: grant}
+        ttl: {$ref: '#/components/schemas/Ttl'}
+        idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
+
+    BatchRevoke:
+      type: object
+      additionalProperties: false
+      required: [op, lease]
+      properties:
+        op: {type: string, const: revoke}
+        lease: {type: integer, format: int64, minimum: 1}
+        idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
+
+    BatchLock:
+      type: object
+      additionalProperties: false
+      required: [op, name, ttl]
+      properties:
+        op: {type: string, const: lock}
+        name: {type: string, minLength: 1}
+        ttl: {$ref: '#/components/schemas/Ttl'}
+        value: {description: What other clients see while the lock is held., type: string}
+        queue: {description: "Joins the queue if the lock is held, with the status 202.", type: boolean}
+        idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
+
+    BatchUnlock:
+      type: object
+      additionalProperties: false
+      required: [op, fence]
+      properties:
+        op: {type: string, const: unlock}
+        fence: {$ref: '#/components/schemas/Fence'}
+        idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
+
     BatchKeepAlive:
       type: object
       additionalProperties: false
@@ -3876,21 +3958,41 @@ components:
       description: >-
         Compares one attribute of a key, or of every key with a prefix. The version and revisions of a missing key are 0,
         and it fails every comparison of values. A prefix without keys is judged like a missing key. Values are compared
-        as bytes, not as numbers, so `"2"` is greater than `"100"`.
+        as bytes, not as numbers, so `"2"` is greater than `"100"`. `count` compares the number of keys with a prefix.
+        With `lock`, the condition tests that lock instead; see `fence` and `value`.
       type: object
       additionalProperties: false
       if: {type: object}
       then:
-        anyOf:
-          - required: [key]
-          - required: [prefix]
-        oneOf:
-          - required: [modRevision]
-          - required: [createRevision]
-          - required: [version]
-          - required: [value]
-          - required: [exists]
+        if: {required: [lock]}
+        then:
+          propertyNames: {enum: [lock, fence, value, encoding]}
+          anyOf:
+            - required: [fence]
+            - required: [value]
+        else:
+          not: {required: [fence]}
+          anyOf:
+            - required: [key]
+            - required: [prefix]
+          oneOf:
+            - required: [modRevision]
+            - required: [createRevision]
+            - required: [version]
+            - required: [value]
+            - required: [exists]
+            - required: [count, prefix]
       properties:
+        lock: {description: The name of a lock., type: string, minLength: 1}
+        fence:
+          description: |
+            The lock must be held with this fencing token, or be free if that is 0. With `value`, it is instead the lease ID of a
+            queue entry, up to which the holder and all waiters must have that value. If it is 0 or absent, the whole queue
+            must have the value, or be empty. At most 64 entries are examined, and a longer queue fails the condition.
+          type: integer
+          format: int64
+          minimum: 0
+        count: {type: integer, format: int64, minimum: 0}
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         prefix: {type: string, minLength: 1}
@@ -3940,6 +4042,22 @@ components:
           properties:
             prefix: {type: string, minLength: 1}
             limit: {description: The most keys to return., type: integer, format: int64, minimum: 1}
+        append:
+          description: |
+            Creates the key that is the prefix followed by the transaction's revision. A branch can append to each prefix once.
+            At most one of `lease`, `ttl` and `grant` is allowed, and only one append of a branch can have `ttl` or `grant`.
+            `grant` attaches the key to a new lease with that TTL, as if it had been granted. Unlike a key's own TTL, such a
+            lease does not end with its key, and does not survive a restore. The result has the lease's ID.
+          type: object
+          additionalProperties: false
+          required: [prefix, value]
+          properties:
+            prefix: {type: string, minLength: 1}
+            value: {type: string}
+            encoding: {description: The encoding of `value`. The default is `utf8`., type: string, enum: [utf8, base64]}
+            lease: {description: The ID of the lease that the key is attached to., type: integer, format: int64, minimum: 1}
+            ttl: {$ref: '#/components/schemas/Ttl'}
+            grant: {$ref: '#/components/schemas/Ttl'}
         get: {$ref: '#/components/schemas/TxnKey'}
         incr:
           type: object
@@ -4054,10 +4172,14 @@ components:
               limit: {type: integer, format: int64, minimum: 0}
               actual: {type: integer, format: int64, minimum: 0}
               holder: {type: integer, format: int64, minimum: 0}
+              name: {type: string, minLength: 1}
+              fence: {type: integer, format: int64, minimum: 1}
+              succeeded: {type: boolean}
+              results: {$ref: '#/components/schemas/TxnResults/properties/results'}
             if: {type: object}
             then:
               oneOf:
-                - title: Successful put
+                - title: Successful put or append
                   required: [key, version, createRevision, modRevision]
                   propertyNames: {enum: [status, key, version, createRevision, modRevision, lease]}
                   properties: {status: {enum: [200, 201]}}
@@ -4065,20 +4187,32 @@ components:
                   required: [key, value, encoding, version, createRevision, modRevision]
                   propertyNames: {enum: [status, key, value, encoding, version, createRevision, modRevision, lease]}
                   properties: {status: {const: 200}}
-                - title: Successful delete
+                - title: "Successful delete, revoke or unlock"
                   required: [deleted, revision]
                   propertyNames: {enum: [status, deleted, revision]}
                   properties: {status: {const: 200}}
-                - title: Successful lease renewal
+                - title: Successful grant or lease renewal
                   required: [lease, ttlMillis]
                   propertyNames: {enum: [status, lease, ttlMillis, grantedTtlMillis]}
+                  properties: {status: {enum: [200, 201]}}
+                - title: Executed transaction
+                  required: [succeeded, revision, results]
+                  propertyNames: {enum: [status, succeeded, revision, results]}
                   properties: {status: {const: 200}}
+                - title: Acquired lock
+                  required: [name, fence, ttlMillis]
+                  propertyNames: {enum: [status, name, fence, ttlMillis]}
+                  properties: {status: {const: 201}}
+                - title: Queue entry of a lock
+                  required: [name, lease, ttlMillis]
+                  propertyNames: {enum: [status, name, lease, ttlMillis]}
+                  properties: {status: {const: 202}}
                 - title: Value not modified
                   propertyNames: {enum: [status]}
                   properties: {status: {const: 304}}
                 - title: Failed operation
                   required: [type, title, detail, code, retryable, outcome]
-                  propertyNames: {enum: [type, title, status, detail, code, retryable, outcome, leader, limit, actual, holder, modRevision, retryAfter, location]}
+                  propertyNames: {enum: [type, title, status, detail, code, retryable, outcome, leader, limit, actual, holder, value, modRevision, retryAfter, location]}
                   properties: {status: {anyOf: [{const: 307}, {minimum: 400}]}}
     Cluster:
       type: object

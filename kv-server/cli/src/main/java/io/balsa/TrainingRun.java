@@ -1,6 +1,7 @@
 package io.balsa;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.Held;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Txn;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import java.util.stream.IntStream;
 final class TrainingRun {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int ROUNDS = 60;
-    private static final int BATCH = 32;
+    private static final int BATCH = 48;
 
     private TrainingRun() {}
 
@@ -83,8 +84,18 @@ final class TrainingRun {
         client.delete(key);
         client.lock("job").acquire(TIMEOUT).close();
         CompletableFuture.allOf(IntStream.range(0, BATCH)
-                        .mapToObj(i -> i % 2 == 0 ? client.putAsync("batch/" + i, "value") : client.getAsync("batch/0"))
+                        .mapToObj(i -> startBatchedCall(client, i))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
+    }
+
+    private static CompletableFuture<?> startBatchedCall(BalsaClient client, int number) {
+        String key = "batch/" + number;
+        return switch (number % 4) {
+            case 0 -> client.putAsync(key, "value");
+            case 1 -> client.getAsync("batch/0");
+            case 2 -> client.commitAsync(Txn.when(Txn.present("batch/0")).then(Txn.put(key, "value")));
+            default -> client.lock("batch/" + number % 3).acquireAsync(TIMEOUT).thenAccept(Held::close);
+        };
     }
 }

@@ -26,8 +26,8 @@ public class DelegatingNode implements Node {
     }
 
     @Override
-    public void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
-        node.awaitLock(lease, keepsQueueEntry, timeoutMillis, reply);
+    public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
+        node.awaitLock(lease, kind, timeoutMillis, reply);
     }
 
     @Override

@@ -39,10 +39,8 @@ public interface Node {
      * Waits until the lock queue entry with the given lease acquires its lock or is removed. The result is a
      * {@code QueryResult.QueueEntry}, which shows the entry as still waiting if {@code timeoutMillis} passed first. The
      * request is rejected if this server is not the leader or loses leadership.
-     *
-     * @param keepsQueueEntry whether the server extends the entry's lease to cover the wait; otherwise the client renews it
      */
-    void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply);
+    void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply);
 
     /**
      * Transfers leadership to {@code target} or, if that is null, to the most up-to-date follower.

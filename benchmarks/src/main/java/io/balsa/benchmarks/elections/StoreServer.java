@@ -10,6 +10,7 @@ import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.Observer;
 import io.balsa.node.ReadResult;
 import io.balsa.node.RevisionListener;
@@ -179,7 +180,7 @@ final class StoreServer {
     /** Responds when the queue entry acquires its lock or is removed, or after the timeout. */
     void awaitLock(long queueEntry, int millis, Consumer<Object> reply) {
         int ticks = millis / TICK_MILLIS;
-        turn(serving -> serving.awaitLock(queueEntry, false, ticks, result -> answer(result, reply)));
+        turn(serving -> serving.awaitLock(queueEntry, LockWait.CLIENT_RENEWED, ticks, result -> answer(result, reply)));
     }
 
     private static void answer(ReadResult result, Consumer<Object> reply) {

@@ -5,6 +5,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
@@ -41,8 +42,7 @@ final class InstantNode implements Node {
 
     /** Responds immediately, since with a single caller there is nothing to wait for. */
     @Override
-    public synchronized void awaitLock(
-            long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
+    public synchronized void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
         read(new Query.QueueEntry(lease), Consistency.LINEARIZABLE, timeoutMillis, reply);
     }
 

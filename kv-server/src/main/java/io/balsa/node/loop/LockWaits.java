@@ -1,12 +1,16 @@
 package io.balsa.node.loop;
 
+import io.balsa.kv.Holder;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LockListener;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.TxnCondition;
+import io.balsa.kv.Waiter;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
@@ -19,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +31,7 @@ import java.util.function.Consumer;
  * a lock wakes only the next client, however many are waiting. Used only by the Raft thread.
  */
 final class LockWaits implements LockListener {
-    private record Wait(long deadlineTick, Consumer<ReadResult> reply) {}
+    private record Wait(LockWait kind, long deadlineTick, Consumer<ReadResult> reply) {}
 
     private final Raft raft;
     private final KvStateMachine stateMachine;
@@ -51,7 +56,7 @@ final class LockWaits implements LockListener {
         return waits.size();
     }
 
-    void add(long lease, boolean keepsQueueEntry, long tick, int timeoutTicks, Consumer<ReadResult> reply) {
+    void add(long lease, LockWait kind, long tick, int timeoutTicks, Consumer<ReadResult> reply) {
         if (!raft.isLeader()) {
             reject(reply, raft.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER);
             return;
@@ -59,6 +64,7 @@ final class LockWaits implements LockListener {
         QueryResult.QueueEntry queueEntry = queueEntry(lease);
         if (!queueEntry.waits()) {
             respond(reply, queueEntry);
+            admitSharers(kind, queueEntry);
             return;
         }
         Wait superseded = waits.remove(lease);
@@ -68,10 +74,11 @@ final class LockWaits implements LockListener {
         if (waits.size() >= Node.LOCK_WAITS_MAX) {
             reject(reply, Refusal.BUSY);
         } else {
-            waits.put(lease, new Wait(tick + timeoutTicks, reply));
-            if (keepsQueueEntry) {
+            waits.put(lease, new Wait(kind, tick + timeoutTicks, reply));
+            if (kind == LockWait.SERVER_RENEWED) {
                 extendQueueEntry(queueEntry, (long) timeoutTicks * Timeouts.TICK_MILLIS);
             }
+            admitSharers(kind, queueEntry);
         }
     }
 
@@ -107,9 +114,35 @@ final class LockWaits implements LockListener {
             Wait wait = queueEntry.waits() ? null : waits.remove(lease);
             if (wait != null) {
                 respond(wait.reply(), queueEntry);
+                admitSharers(wait.kind(), queueEntry);
             }
         }
         moved.clear();
+    }
+
+    /** After an event of a shared wait, ends the shared waits that only entries with the same value precede. */
+    private void admitSharers(LockWait kind, QueryResult.QueueEntry cause) {
+        Holder known = cause.holder();
+        if (kind != LockWait.SHARED || known == null) {
+            return;
+        }
+        Query query = new Query.Lock(known.name(), TxnCondition.QueueValuesAre.ENTRIES_MAX - 1);
+        Holder holder = Objects.requireNonNull(((QueryResult.Lock) stateMachine.query(query)).holder());
+        for (Waiter next : holder.queue()) {
+            if (!next.value().equals(holder.value())) {
+                return;
+            }
+            Wait wait = waits.get(next.lease());
+            if (wait != null && wait.kind() == LockWait.SHARED) {
+                waits.remove(next.lease());
+                long ttl = next.ttlMillis();
+                long remaining = next.remainingMillis();
+                Holder sharer = new Holder(holder.name(), next.lease(), next.value(), ttl, remaining, List.of(), null);
+                respond(
+                        wait.reply(),
+                        new QueryResult.QueueEntry(cause.revision(), next.lease(), ttl, remaining, sharer));
+            }
+        }
     }
 
     /** Removes abandoned queue entries, and responds to each timed-out request with the status of its entry. */

@@ -5,6 +5,7 @@ import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.CorruptStoreException;
+import io.balsa.node.LockWait;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.Observer;
 import io.balsa.node.ReadResult;
@@ -483,11 +484,11 @@ public final class RaftLoop {
     }
 
     /** Waits for a lock; see {@code Node.awaitLock}. */
-    public void awaitLock(long lease, boolean keepsQueueEntry, int timeoutTicks, Consumer<ReadResult> reply) {
+    public void awaitLock(long lease, LockWait kind, int timeoutTicks, Consumer<ReadResult> reply) {
         if (stopped) {
             reply.accept(new ReadResult.Refused(Refusal.STOPPING, raft.leader(), raft.currentTerm()));
         } else {
-            lockWaits.add(lease, keepsQueueEntry, tick, timeoutTicks, reply);
+            lockWaits.add(lease, kind, tick, timeoutTicks, reply);
         }
     }
 

@@ -5,6 +5,7 @@ import io.balsa.kv.Query;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.CorruptStoreException;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.OptionalRead;
@@ -280,13 +281,13 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     @Override
-    public void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
+    public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
         int graceTicks = (int) (LOCK_WAIT_GRACE_MILLIS / Timeouts.TICK_MILLIS);
         submit(new QueuedRequest<>(
                 timeoutMillis + LOCK_WAIT_GRACE_MILLIS,
                 ReadResult.Refused::new,
                 reply,
-                (ticks, then) -> loop.awaitLock(lease, keepsQueueEntry, Math.max(1, ticks - graceTicks), then)));
+                (ticks, then) -> loop.awaitLock(lease, kind, Math.max(1, ticks - graceTicks), then)));
     }
 
     @Override

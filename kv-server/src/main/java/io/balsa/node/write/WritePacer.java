@@ -1,6 +1,8 @@
 package io.balsa.node.write;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.LeaseCommand;
+import io.balsa.kv.LeaseKind;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.WriteResult;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the writes that enter the leader's log: the bytes that one iteration of the Raft loop must flush, and the size
  * and number of unapplied entries. Writes beyond these limits are queued in order, with two exceptions: lease renewals
- * are never queued, and other writes may overtake {@linkplain Command#isBulk bulk} ones. Used only by the Raft thread.
+ * and revocations are never queued, and other writes may overtake {@linkplain Command#isBulk bulk} ones. Used only by the Raft thread.
  */
 public final class WritePacer {
     private static final long UNAPPLIED_BYTES_MAX = 8 << 20;
@@ -102,11 +104,12 @@ public final class WritePacer {
         }
     }
 
-    /** Returns the command's lane, or null for a lease renewal. */
+    /** Returns the command's lane, or null for a renewal or a release, which no slow write may delay. */
     private @Nullable Lane laneOf(ByteBuffer encoded) {
         try {
             Command command = CommandCodec.decode(encoded).unwrapped();
-            return command.isRenewal() ? null : command.isBulk() ? bulk : ordinary;
+            boolean isRelease = command instanceof LeaseCommand.Revoke revoke && revoke.kind() == LeaseKind.NATIVE;
+            return command.isRenewal() || isRelease ? null : command.isBulk() ? bulk : ordinary;
         } catch (MalformedCommandException appliesNothing) {
             return ordinary;
         }

@@ -3,7 +3,6 @@ package io.balsa.peer.forward;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Node;
 import io.balsa.node.WriteRequest;
-import java.io.DataInputStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -44,7 +43,7 @@ public final class ForwardedRequests implements Consumer<ByteBuffer> {
             case Call.LOCK_WAIT ->
                 node.awaitLock(
                         argument,
-                        Fields.decode(body, DataInputStream::readBoolean),
+                        Fields.decode(body, LockWaitCall::readKind),
                         millis,
                         result -> reply(id, LockWaitCall.encode(result)));
             case Call.CHANGE ->

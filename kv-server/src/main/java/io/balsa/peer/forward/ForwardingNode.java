@@ -2,6 +2,7 @@ package io.balsa.peer.forward;
 
 import io.balsa.node.ChangeResult;
 import io.balsa.node.DelegatingNode;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.PeerLink;
@@ -61,8 +62,8 @@ public final class ForwardingNode extends DelegatingNode implements AutoCloseabl
     }
 
     @Override
-    public void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
-        forwarder.start(new LockWaitCall(lease, keepsQueueEntry, timeoutMillis, reply), timeoutMillis);
+    public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
+        forwarder.start(new LockWaitCall(lease, kind, timeoutMillis, reply), timeoutMillis);
     }
 
     /** Like {@link #transferLeadership}, but forwarded to the current leader. */

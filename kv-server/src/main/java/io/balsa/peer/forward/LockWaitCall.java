@@ -4,6 +4,7 @@ import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
@@ -18,19 +19,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A forwarded {@link Node#awaitLock}. Its numeric {@code argument()} is the lease ID, and its body is one byte for
- * {@code keepsQueueEntry}.
+ * the {@link LockWait}.
  */
 final class LockWaitCall extends Call<ReadResult> {
     private static final int REFUSED = 1;
     private static final int SERVED = 2;
 
     private final long lease;
-    private final boolean keepsQueueEntry;
+    private final LockWait kind;
 
-    LockWaitCall(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
+    LockWaitCall(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
         super(LOCK_WAIT, timeoutMillis, reply);
         this.lease = lease;
-        this.keepsQueueEntry = keepsQueueEntry;
+        this.kind = kind;
     }
 
     @Override
@@ -39,8 +40,17 @@ final class LockWaitCall extends Call<ReadResult> {
     }
 
     @Override
+    @SuppressWarnings("EnumOrdinal") // The enum documents that its ordinals are sent.
     ByteBuffer body() {
-        return ByteBuffer.wrap(new byte[] {(byte) (keepsQueueEntry ? 1 : 0)});
+        return ByteBuffer.wrap(new byte[] {(byte) kind.ordinal()});
+    }
+
+    static LockWait readKind(DataInputStream in) throws IOException {
+        int ordinal = in.readUnsignedByte();
+        if (ordinal >= LockWait.values().length) {
+            throw new IOException("unknown kind of lock wait: " + ordinal);
+        }
+        return LockWait.values()[ordinal];
     }
 
     /**
@@ -54,7 +64,7 @@ final class LockWaitCall extends Call<ReadResult> {
 
     @Override
     void runOn(Node node, long timeoutMillis, Consumer<ReadResult> then) {
-        node.awaitLock(lease, keepsQueueEntry, timeoutMillis, then);
+        node.awaitLock(lease, kind, timeoutMillis, then);
     }
 
     static byte[] encode(ReadResult result) {

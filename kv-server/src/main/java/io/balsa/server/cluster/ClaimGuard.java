@@ -1,6 +1,7 @@
 package io.balsa.server.cluster;
 
 import io.balsa.node.ChangeResult;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
@@ -37,8 +38,8 @@ public final class ClaimGuard extends LeaderlessGuard {
 
     /** Also rejects a wait that began before the claim, because the lock passes to it when the holder's lease expires. */
     @Override
-    public void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
-        node.awaitLock(lease, keepsQueueEntry, timeoutMillis, unlessClosed(reply));
+    public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
+        node.awaitLock(lease, kind, timeoutMillis, unlessClosed(reply));
     }
 
     @Override

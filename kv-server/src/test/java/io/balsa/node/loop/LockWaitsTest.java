@@ -12,6 +12,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
+import io.balsa.node.LockWait;
 import io.balsa.node.Observer;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
@@ -66,13 +67,22 @@ final class LockWaitsTest {
     }
 
     private long acquire() {
-        Outcome outcome = write(new LeaseCommand.Acquire(JOB, 10_000, 10_000, ByteBuffer.allocate(0)));
+        return acquire('-');
+    }
+
+    private long acquire(char value) {
+        Outcome outcome =
+                write(new LeaseCommand.Acquire(JOB, 10_000, 10_000, ByteBuffer.wrap(new byte[] {(byte) value})));
         return outcome instanceof Outcome.Waiting waiting ? waiting.lease() : ((Outcome.Granted) outcome).lease();
     }
 
     private List<ReadResult> await(long lease, int ticks) {
+        return await(lease, LockWait.SERVER_RENEWED, ticks);
+    }
+
+    private List<ReadResult> await(long lease, LockWait kind, int ticks) {
         List<ReadResult> told = new ArrayList<>();
-        loop.turn(List.of(loop -> loop.awaitLock(lease, true, ticks, told::add)));
+        loop.turn(List.of(loop -> loop.awaitLock(lease, kind, ticks, told::add)));
         return told;
     }
 
@@ -90,6 +100,25 @@ final class LockWaitsTest {
         write(new LeaseCommand.Revoke(first));
         assertThat(place(second).holds()).isTrue();
         assertThat(third).isEmpty();
+    }
+
+    @Test
+    void sharedWaitsEndTogetherUpToTheNextOtherValue() {
+        long writer = acquire('w');
+        List<ReadResult> first = await(acquire('r'), LockWait.SHARED, 1_000);
+        List<ReadResult> exclusive = await(acquire('r'), LockWait.CLIENT_RENEWED, 1_000);
+        List<ReadResult> third = await(acquire('r'), LockWait.SHARED, 1_000);
+        long slow = acquire('r');
+        acquire('w');
+        List<ReadResult> late = await(acquire('r'), LockWait.SHARED, 1_000);
+        assertThat(third).isEmpty();
+
+        write(new LeaseCommand.Revoke(writer));
+
+        assertThat(List.of(first, third, await(slow, LockWait.SHARED, 1_000)))
+                .allMatch(told -> place(told).holds());
+        assertThat(exclusive).isEmpty();
+        assertThat(late).isEmpty();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.balsa.kv.Precondition;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.PeerLink;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
@@ -234,7 +235,7 @@ final class ForwardingNodeTest {
     void lockWaitIsForwarded() {
         List<ReadResult> waits = new ArrayList<>();
         leader.found = HELD;
-        node.awaitLock(4, false, 0, waits::add);
+        node.awaitLock(4, LockWait.CLIENT_RENEWED, 0, waits::add);
         ticks(1);
         assertThat(waits).containsExactly(new ReadResult.Served(HELD, Consistency.LINEARIZABLE, leader.id, 7));
     }

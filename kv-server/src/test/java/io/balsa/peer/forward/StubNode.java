@@ -5,6 +5,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
@@ -50,7 +51,7 @@ final class StubNode implements Node {
     }
 
     @Override
-    public void awaitLock(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
+    public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
         read(new Query.QueueEntry(lease), Consistency.LINEARIZABLE, timeoutMillis, reply);
     }
 

@@ -11,6 +11,7 @@ import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
@@ -278,7 +279,7 @@ public final class InProcessNode implements Node, AutoCloseable {
     }
 
     @Override
-    public void awaitLock(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
+    public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
         thread.execute(() -> {
             Refusal reason = refusal;
             if (reason != null) {

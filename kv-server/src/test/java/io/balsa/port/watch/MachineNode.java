@@ -5,6 +5,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
@@ -91,7 +92,7 @@ public final class MachineNode implements Node {
     }
 
     @Override
-    public void awaitLock(long lease, boolean keepsPlace, long timeoutMillis, Consumer<ReadResult> reply) {
+    public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
         throw new UnsupportedOperationException();
     }
 

@@ -12,6 +12,8 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnOperation;
+import io.balsa.testkit.KvHttp;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -122,6 +124,20 @@ final class DeleteSafetyTest {
         assertThat(del("big/ --non-atomic")).as(terminal.err()).isZero();
         assertThat(terminal.out()).isEqualTo("deleted 16\n");
         assertThat(client.at(before).get("big/0")).isPresent();
+    }
+
+    @Test
+    void transactionInABatchThatWouldDiscardTheHistoryFailsAlone() throws Exception {
+        long before = fill("big/", 16);
+        String batch = """
+                {"operations":[{"op":"txn","txn":{"then":[{"delete":{"prefix":"big/"}}]}},
+                               {"op":"txn","txn":{"then":[{"delete":{"prefix":"big/1"}}]}}]}""";
+        assertThat(new KvHttp()
+                        .post(URI.create(server.node.url), "/v1/batch", batch)
+                        .body())
+                .containsSubsequence("\"status\":413", "\"status\":200");
+        assertThat(keys()).hasSize(9);
+        assertThat(client.at(before).get("big/1")).isPresent();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.balsa.kv.Role;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.DelegatingNode;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.WriteRequest;
@@ -112,12 +113,12 @@ public final class AuthenticatedNode extends DelegatingNode {
     }
 
     @Override
-    public void awaitLock(long lease, boolean keepsQueueEntry, long timeoutMillis, Consumer<ReadResult> reply) {
+    public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
         // A follower that forwards the request always checks the caller's permission, because it may lag and not know
         // yet that authentication is on.
         boolean isForwarded = node.forwards() && !node.status().isLeader();
         if (!node.access().isAuthEnabled() && !isForwarded) {
-            node.awaitLock(lease, keepsQueueEntry, timeoutMillis, reply);
+            node.awaitLock(lease, kind, timeoutMillis, reply);
             return;
         }
         read(new Query.QueueEntry(lease), Consistency.LINEARIZABLE, INTERNAL_REQUEST_MILLIS, result -> {
@@ -125,10 +126,7 @@ public final class AuthenticatedNode extends DelegatingNode {
                 // WaiterRevocation removes the queue entry of a caller that loses its permission. Skip it if the entry
                 // already holds the lock, because the lock may be in use.
                 node.awaitLock(
-                        lease,
-                        keepsQueueEntry,
-                        timeoutMillis,
-                        entry.waits() ? new WaiterRevocation(node, caller, reply) : reply);
+                        lease, kind, timeoutMillis, entry.waits() ? new WaiterRevocation(node, caller, reply) : reply);
             } else {
                 reply.accept(result);
             }

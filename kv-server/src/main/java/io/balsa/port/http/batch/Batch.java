@@ -1,21 +1,30 @@
 package io.balsa.port.http.batch;
 
+import io.balsa.kv.Command;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
-import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.TxnOperation;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.OptionalRead;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
+import io.balsa.node.ResultSizes;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Problem;
+import io.balsa.port.http.support.CommonParameters;
+import io.balsa.port.http.support.LeaseRefresh;
+import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.support.Problems;
-import java.nio.ByteBuffer;
+import io.balsa.port.http.txn.Transaction;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,23 +32,42 @@ import org.jspecify.annotations.Nullable;
 /**
  * Executes the operations of a batch, each as a separate proposal or read. They are submitted to the node together, so
  * they usually share one iteration of the Raft loop and one commit. The batch starts on the event loop, and continues
- * there after the last result.
+ * there after the last result of each round.
+ *
+ * <p>A transaction that returns values gets a later round of its own, so that it can be skipped once the response is full.
+ * So does one that needs a check of the history first. The last round renews the new leases that need it.
  */
 final class Batch implements Runnable {
+    private final NodeGateway gateway;
     private final Exchange exchange;
+    private final Node node;
+    private final long timeoutMillis;
     private final Consumer<Batch> onComplete;
     private final List<BatchOperation> operations;
-    /** The number of operations without a result, plus one until all have been started. */
-    private final AtomicInteger pending = new AtomicInteger(1);
+    private final Queue<BatchOperation> deferred = new ArrayDeque<>(0);
+    /** The number of this round's operations without a result, plus one until all have been started. */
+    private final AtomicInteger pending = new AtomicInteger();
     /** The size of the keys and values read. Written on the Raft thread and published through {@link #pending}. */
-    private int responseBytes;
+    private long responseBytes;
+    /** The part of {@link #responseBytes} that the response memory counts as collected. */
+    private int collectedBytes;
+
+    private boolean areLeasesRefreshed;
 
     /** The error for the remaining reads once the response is full; null until then. */
     private volatile @Nullable Problem overflowProblem;
 
     /** Creates a batch that calls {@code onComplete} on the event loop once every operation has its result. */
-    Batch(Exchange exchange, List<BatchOperation> operations, Consumer<Batch> onComplete) {
+    Batch(
+            NodeGateway gateway,
+            Exchange exchange,
+            Node node,
+            List<BatchOperation> operations,
+            Consumer<Batch> onComplete) {
+        this.gateway = gateway;
         this.exchange = exchange;
+        this.node = node;
+        this.timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         this.onComplete = onComplete;
         this.operations = operations;
     }
@@ -52,26 +80,106 @@ final class Batch implements Runnable {
         return operations;
     }
 
-    void start(Node node, Consistency consistency, long timeoutMillis, long since) {
+    void start(Consistency consistency) {
+        pending.set(1);
         for (BatchOperation operation : operations) {
-            if (operation.command != null) {
-                pending.incrementAndGet();
-                start(node, operation, operation.command, timeoutMillis, since);
+            if (operation.write instanceof Transaction txn && needsOwnRound(txn.command())) {
+                deferred.add(operation);
+            } else if (operation.isWrite()) {
+                node.write(request(operation, timeoutMillis), receiver(operation));
             } else if (operation.key != null) {
                 pending.incrementAndGet();
-                Query query = new Query.Get(operation.key);
-                node.read(query, consistency, timeoutMillis, new Get(operation));
+                node.read(new Query.Get(operation.key), consistency, timeoutMillis, new Get(operation));
             }
         }
         operationCompleted();
     }
 
-    private void start(Node node, BatchOperation operation, ByteBuffer command, long timeoutMillis, long since) {
-        boolean usesSince = since >= 0 && CommandCodec.idempotencyKey(command) != null;
-        node.write(new WriteRequest(command, usesSince ? since : WriteRequest.NO_SINCE, timeoutMillis), result -> {
+    private boolean needsOwnRound(Command.Txn txn) {
+        return txn.then().stream().anyMatch(TxnOperation::returnsValues)
+                || txn.otherwise().stream().anyMatch(TxnOperation::returnsValues)
+                || gateway.mayDiscardHistory(txn);
+    }
+
+    private WriteRequest request(BatchOperation operation, long millis) {
+        long since = operation.hasIdempotencyKey() ? exchange.head().idempotencySince() : WriteRequest.NO_SINCE;
+        return new WriteRequest(Objects.requireNonNull(operation.command), since, millis);
+    }
+
+    /** Adds a write to this round, and returns the callback for its result. */
+    private Consumer<WriteResult> receiver(BatchOperation operation) {
+        pending.incrementAndGet();
+        return result -> {
             operation.writeResult = result;
             operationCompleted();
-        });
+        };
+    }
+
+    /** Starts the next round, or completes the batch. */
+    @Override
+    public void run() {
+        exchange.memory().releaseCollected(collectedBytes);
+        collectedBytes = 0;
+        if (!startDeferred() && !refreshLeases()) {
+            onComplete.accept(this);
+        }
+    }
+
+    /** Starts the next deferred transaction, and returns whether there is one that fits the response and the timeout. */
+    private boolean startDeferred() {
+        BatchOperation next = deferred.poll();
+        if (next == null) {
+            return false;
+        }
+        long leftMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - exchange.startNanos());
+        boolean isFull = responseBytes >= BatchService.RESPONSE_BYTES_MAX
+                || (responseBytes > 0 && exchange.memory().isScarce());
+        if (isFull || leftMillis <= 0) {
+            Problem skipped = isFull
+                    ? Problems.batchFull(BatchService.RESPONSE_BYTES_MAX)
+                    : gateway.responses.problem(Refusal.BUSY, null);
+            for (; next != null; next = deferred.poll()) {
+                next.problem = skipped;
+            }
+            return false;
+        }
+        start(next, request(next, leftMillis));
+        return true;
+    }
+
+    private void start(BatchOperation txn, WriteRequest request) {
+        Consumer<WriteResult> receiver = receiver(txn);
+        Consumer<WriteResult> counting = result -> {
+            responseBytes += result instanceof WriteResult.Applied applied ? ResultSizes.of(applied.outcome()) : 0;
+            receiver.accept(result);
+        };
+        Command command = ((Transaction) Objects.requireNonNull(txn.write)).command();
+        if (gateway.mayDiscardHistory(command)) {
+            gateway.writeUnlessItDiscardsHistory(exchange, command, request, counting, rejection -> {
+                txn.problem = rejection;
+                operationCompleted();
+            });
+        } else {
+            node.write(request, counting);
+        }
+    }
+
+    /** Starts the round that renews new leases, and returns whether any needs it. */
+    private boolean refreshLeases() {
+        if (areLeasesRefreshed) {
+            return false;
+        }
+        areLeasesRefreshed = true;
+        pending.set(1);
+        for (BatchOperation operation : operations) {
+            if (operation.write != null && operation.writeResult instanceof WriteResult.Applied applied) {
+                long lease = LeaseRefresh.leaseOf(operation.write, operation.hasIdempotencyKey(), applied, exchange);
+                if (lease != 0) {
+                    LeaseRefresh.renew(node, lease, timeoutMillis, applied, receiver(operation));
+                }
+            }
+        }
+        return pending.decrementAndGet() > 0;
     }
 
     /** A read that is skipped once the response is full. */
@@ -107,15 +215,10 @@ final class Batch implements Runnable {
             overflowProblem = Problems.batchFull(BatchService.RESPONSE_BYTES_MAX);
         } else if (exchange.memory().tryCollect(bytes)) {
             responseBytes += bytes;
+            collectedBytes += bytes;
         } else {
             overflowProblem = Problem.responseMemoryExhausted(exchange.memory());
         }
-    }
-
-    @Override
-    public void run() {
-        exchange.memory().releaseCollected(responseBytes);
-        onComplete.accept(this);
     }
 
     private void operationCompleted() {

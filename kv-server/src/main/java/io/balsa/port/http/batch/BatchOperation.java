@@ -2,10 +2,13 @@ package io.balsa.port.http.batch;
 
 import io.balsa.kv.Key;
 import io.balsa.kv.Precondition;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.ReadResult;
 import io.balsa.node.WriteResult;
 import io.balsa.port.http.server.Problem;
+import io.balsa.port.http.support.Write;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,21 +16,16 @@ import org.jspecify.annotations.Nullable;
  * the batch has completed.
  */
 final class BatchOperation {
-    /** A value of the lease field: the key gets a dedicated lease, whose ID is the revision of the write. */
-    static final long OWN_LEASE = -1;
-
-    /** The encoded command of a write; null for a read or a rejected operation. */
+    /** Null for a read or a rejected operation. */
+    final @Nullable Write write;
+    /** The encoded command of a write, with its fencing token, idempotency key and write ID. */
     final @Nullable ByteBuffer command;
-    /** The key; null for a lease renewal or a rejected operation. */
+    /** The key of a read. */
     final @Nullable Key key;
     /** The {@code ifMatch} condition of a read. The status is 412 if it fails. */
     final Precondition condition;
     /** The {@code ifNoneMatch} condition of a read. The status is 304 if it matches. */
     final @Nullable Precondition ifNoneMatch;
-    /** Whether a retry cannot apply the write twice. */
-    final boolean idempotent;
-    /** The lease of the written key, {@link #OWN_LEASE}, or 0 for none. */
-    final long lease;
 
     /** The error of an operation that has no result from the node. */
     @Nullable
@@ -40,40 +38,50 @@ final class BatchOperation {
     ReadResult readResult;
 
     private BatchOperation(
+            @Nullable Write write,
             @Nullable ByteBuffer command,
             @Nullable Key key,
             Precondition condition,
-            @Nullable Precondition ifNoneMatch,
-            boolean idempotent,
-            long lease,
-            @Nullable Problem problem) {
+            @Nullable Precondition ifNoneMatch) {
+        this.write = write;
         this.command = command;
         this.key = key;
         this.condition = condition;
         this.ifNoneMatch = ifNoneMatch;
-        this.idempotent = idempotent;
-        this.lease = lease;
-        this.problem = problem;
     }
 
-    static BatchOperation write(@Nullable Key key, ByteBuffer command, boolean idempotent, long lease) {
-        return new BatchOperation(command, key, Precondition.NONE, null, idempotent, lease, null);
+    static BatchOperation write(Write write, ByteBuffer command) {
+        return new BatchOperation(write, command, null, Precondition.NONE, null);
     }
 
     static BatchOperation read(Key key, Precondition condition, @Nullable Precondition ifNoneMatch) {
-        return new BatchOperation(null, key, condition, ifNoneMatch, false, 0, null);
+        return new BatchOperation(null, null, key, condition, ifNoneMatch);
     }
 
     /** Creates an invalid operation, which is not submitted to the node. */
     static BatchOperation refused(Problem problem) {
-        return new BatchOperation(null, null, Precondition.NONE, null, false, 0, problem);
+        BatchOperation refused = new BatchOperation(null, null, null, Precondition.NONE, null);
+        refused.problem = problem;
+        return refused;
     }
 
     boolean isRenewal() {
-        return isWrite() && key == null;
+        return write != null && write.isRenewal();
     }
 
     boolean isWrite() {
-        return command != null;
+        return write != null;
+    }
+
+    boolean hasIdempotencyKey() {
+        return command != null && CommandCodec.idempotencyKey(command) != null;
+    }
+
+    /** Returns whether a retry cannot apply this write twice. */
+    boolean isRepeatable() {
+        return write != null
+                && (write.isIdempotent()
+                        || hasIdempotencyKey()
+                        || CommandCodec.hasWriteId(Objects.requireNonNull(command)));
     }
 }

@@ -8,20 +8,29 @@ import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Precondition;
 import io.balsa.kv.WriteId;
 import io.balsa.kv.codec.CommandCodec;
+import io.balsa.port.http.keys.AppendService;
 import io.balsa.port.http.keys.KeyService;
+import io.balsa.port.http.keys.KeyWrite;
+import io.balsa.port.http.lease.Grant;
+import io.balsa.port.http.lease.Renewal;
+import io.balsa.port.http.lease.Revocation;
+import io.balsa.port.http.lock.Acquisition;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.support.Conditions;
 import io.balsa.port.http.support.FencingTokens;
 import io.balsa.port.http.support.IdempotencyKeys;
 import io.balsa.port.http.support.LeaseParameters;
+import io.balsa.port.http.support.Write;
 import io.balsa.port.http.support.WriteIds;
+import io.balsa.port.http.txn.Transaction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.EnumSet;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -31,93 +40,40 @@ import tools.jackson.core.JsonToken;
  * parser's characters directly to bytes, without an intermediate String. Owned by one event loop.
  */
 final class BatchOperationBuilder {
-    /** The members of an operation. */
-    enum Member {
-        OP("op"),
-        KEY("key"),
-        VALUE("value"),
-        ENCODING("encoding"),
-        IF_MATCH("ifMatch"),
-        IF_NONE_MATCH("ifNoneMatch"),
-        TTL("ttl"),
-        LEASE("lease"),
-        FENCE("fence"),
-        IDEMPOTENCY_KEY("idempotencyKey"),
-        WRITE_ID("writeId");
-
-        final String text;
-
-        Member(String text) {
-            this.text = text;
-        }
-
-        static @Nullable Member named(String name) {
-            return switch (name) {
-                case "op" -> OP;
-                case "key" -> KEY;
-                case "value" -> VALUE;
-                case "encoding" -> ENCODING;
-                case "ifMatch" -> IF_MATCH;
-                case "ifNoneMatch" -> IF_NONE_MATCH;
-                case "ttl" -> TTL;
-                case "lease" -> LEASE;
-                case "fence" -> FENCE;
-                case "idempotencyKey" -> IDEMPOTENCY_KEY;
-                case "writeId" -> WRITE_ID;
-                default -> null;
-            };
-        }
-    }
-
-    /** The operation types and the members that each accepts. */
-    @SuppressWarnings("ImmutableEnumChecker") // Its set is never changed.
-    private enum Op {
-        PUT(EnumSet.of(
-                Member.OP,
-                Member.KEY,
-                Member.VALUE,
-                Member.ENCODING,
-                Member.IF_MATCH,
-                Member.IF_NONE_MATCH,
-                Member.TTL,
-                Member.LEASE,
-                Member.FENCE,
-                Member.IDEMPOTENCY_KEY,
-                Member.WRITE_ID)),
-        GET(EnumSet.of(Member.OP, Member.KEY, Member.IF_MATCH, Member.IF_NONE_MATCH)),
-        DELETE(EnumSet.of(
-                Member.OP, Member.KEY, Member.IF_MATCH, Member.FENCE, Member.IDEMPOTENCY_KEY, Member.WRITE_ID)),
-        KEEPALIVE(EnumSet.of(Member.OP, Member.LEASE));
-
-        final Set<Member> members;
-
-        Op(Set<Member> members) {
-            this.members = members;
-        }
-    }
-
     private static final byte[] NOTHING = new byte[0];
     private static final String BINARY_CONDITION = "must be a modRevision (8 bytes), or empty for \"*\"";
 
+    private final Arrival arrival;
     private final Set<Member> seen = EnumSet.noneOf(Member.class);
     private Op op = Op.GET;
-    /** The key in UTF-8. Like the next two fields, it is null if the JSON text has an unpaired surrogate. */
+    /** The key, prefix or lock name in UTF-8. Like the next two fields, it is null if the JSON text has an unpaired surrogate. */
     private byte @Nullable [] key = NOTHING;
 
+    /** The value, or the text of a transaction. */
     private @Nullable ByteBuffer value;
+
     private byte @Nullable [] idempotencyKey = NOTHING;
     private @Nullable WriteId writeId;
-    private String ttl = "";
-    private String fence = "";
+    private @Nullable String ttl;
+    private @Nullable String fence;
     private long lease;
+    private boolean queues;
     private boolean base64;
     private @Nullable Precondition ifMatch;
     private @Nullable Precondition ifNoneMatch;
     /** Whether a condition specified a revision that is not positive. */
     private boolean impossibleRevision;
 
+    BatchOperationBuilder(Arrival arrival) {
+        this.arrival = arrival;
+    }
+
     void clear() {
         seen.clear();
+        ttl = null;
+        fence = null;
+        lease = 0;
+        queues = false;
         writeId = null;
         base64 = false;
         ifMatch = null;
@@ -147,11 +103,15 @@ final class BatchOperationBuilder {
             lease = isNumber ? json.getLongValue() : 0;
             return lease > 0 ? null : "must be a lease id";
         }
+        if (member == Member.QUEUE) {
+            queues = token == JsonToken.VALUE_TRUE;
+            return token.isBoolean() ? null : "must be true or false";
+        }
         if (token != JsonToken.VALUE_STRING) {
             return "must be a string";
         }
         switch (member) {
-            case KEY -> key = text(json);
+            case KEY, PREFIX, NAME -> key = text(json);
             case VALUE -> {
                 byte[] text = text(json);
                 value = text == null ? null : ByteBuffer.wrap(text);
@@ -178,7 +138,11 @@ final class BatchOperationBuilder {
     @Nullable
     String read(Member member, ByteBuffer content) {
         switch (member) {
-            case VALUE -> value = content;
+            case VALUE, TXN -> value = content;
+            case QUEUE -> {
+                queues = true;
+                return content.hasRemaining() ? "must be empty" : null;
+            }
             case IF_MATCH -> {
                 ifMatch = condition(content);
                 return ifMatch == null ? BINARY_CONDITION : null;
@@ -206,7 +170,7 @@ final class BatchOperationBuilder {
 
     private @Nullable String readText(Member member, byte[] text) {
         switch (member) {
-            case KEY -> key = text;
+            case KEY, PREFIX, NAME -> key = text;
             case IDEMPOTENCY_KEY -> idempotencyKey = text;
             case TTL -> ttl = new String(text, StandardCharsets.UTF_8);
             case FENCE -> fence = new String(text, StandardCharsets.UTF_8);
@@ -218,19 +182,9 @@ final class BatchOperationBuilder {
     }
 
     private @Nullable String readOp(String name) {
-        Op named = named(name);
+        Op named = Op.named(name);
         op = named == null ? op : named;
-        return named == null ? "must be \"put\", \"get\", \"delete\" or \"keepalive\"" : null;
-    }
-
-    private static @Nullable Op named(String text) {
-        return switch (text) {
-            case "put" -> Op.PUT;
-            case "get" -> Op.GET;
-            case "delete" -> Op.DELETE;
-            case "keepalive" -> Op.KEEPALIVE;
-            default -> null;
-        };
+        return named == null ? "must be one of " + Op.NAMES : null;
     }
 
     private static byte @Nullable [] text(JsonParser json) {
@@ -261,19 +215,7 @@ final class BatchOperationBuilder {
     /** Returns an error message if a member is missing or not allowed, otherwise null. */
     @Nullable
     String structuralError() {
-        boolean aboutKey = op != Op.KEEPALIVE;
-        if (!seen.contains(Member.OP) || !seen.contains(aboutKey ? Member.KEY : Member.LEASE)) {
-            return aboutKey ? "an operation requires 'op' and 'key'" : "a keepalive requires 'lease'";
-        }
-        if (op == Op.PUT && !seen.contains(Member.VALUE)) {
-            return "a put requires 'value'";
-        }
-        for (Member member : seen) {
-            if (!op.members.contains(member)) {
-                return "a " + op.name().toLowerCase(Locale.ROOT) + " does not accept '" + member.text + "'";
-            }
-        }
-        return null;
+        return seen.contains(Member.OP) ? op.check(seen) : "an operation requires 'op'";
     }
 
     /** Builds the operation. Invalid values yield a rejected operation instead of an exception. */
@@ -286,34 +228,56 @@ final class BatchOperationBuilder {
     }
 
     private BatchOperation operation() {
-        if (op == Op.KEEPALIVE) {
-            return BatchOperation.write(null, CommandCodec.encode(new LeaseCommand.KeepAlive(lease, 0)), true, 0);
-        }
-        Key checked = KeyService.key(unicode(key, "the key"));
         if (impossibleRevision) {
             throw bad("a modRevision in ifMatch or ifNoneMatch must be positive; to create a "
                     + "key only if it is absent, use ifNoneMatch \"*\"");
         }
         Precondition condition = ifMatch == null ? Precondition.NONE : ifMatch;
-        if (op == Op.GET) {
-            return BatchOperation.read(checked, condition, ifNoneMatch);
-        }
-        if (op == Op.DELETE) {
-            return write(checked, new Command.Delete(checked, condition, false), condition);
-        }
-        Precondition putCondition = ifNoneMatch == null ? condition : createCondition();
-        return write(checked, attached(new Command.Put(checked, bytes(), putCondition, false)), putCondition);
+        return switch (op) {
+            case GET -> BatchOperation.read(key(), condition, ifNoneMatch);
+            case PUT -> put(key(), ifNoneMatch == null ? condition : createCondition());
+            case DELETE -> delete(key(), condition);
+            case APPEND -> append(AppendService.prefix(unicode(key, "the prefix")));
+            case TXN -> write(Transaction.of(Objects.requireNonNull(value)), Transaction::command);
+            case GRANT -> write(Grant.of(Objects.requireNonNull(ttl)), Grant::command);
+            case KEEPALIVE -> write(new Renewal(lease, arrival.startNanos()), Renewal::command);
+            case REVOKE -> write(Revocation.ofLease(lease), Revocation::command);
+            case LOCK ->
+                write(acquisition(LeaseParameters.lockName(unicode(key, "the lock name"))), Acquisition::command);
+            case UNLOCK ->
+                write(FencingTokens.parse(Objects.requireNonNull(fence), Revocation::ofLock), Revocation::command);
+        };
     }
 
-    private Command attached(Command.Put put) {
-        boolean hasLease = seen.contains(Member.LEASE);
-        if (!seen.contains(Member.TTL)) {
-            return hasLease ? new Command.WithLease(lease, 0, put) : put;
+    private Key key() {
+        return KeyService.key(unicode(key, "the key"));
+    }
+
+    private BatchOperation put(Key checked, Precondition condition) {
+        Command put = LeaseParameters.attach(ttl, lease, new Command.Put(checked, bytes(), condition, false));
+        return write(KeyWrite.of(checked, put, Conditions.isIdempotent(condition)), put);
+    }
+
+    private BatchOperation delete(Key checked, Precondition condition) {
+        Command delete = new Command.Delete(checked, condition, false);
+        return write(KeyWrite.of(checked, delete, Conditions.isIdempotent(condition)), delete);
+    }
+
+    private BatchOperation append(Key prefix) {
+        Command append = LeaseParameters.attach(ttl, lease, new Command.Append(prefix, bytes()));
+        return write(KeyWrite.of(prefix, append, false), append);
+    }
+
+    private Acquisition acquisition(Key name) {
+        ByteBuffer holder = seen.contains(Member.VALUE) ? unicode(value, "the value") : ByteBuffer.wrap(NOTHING);
+        byte[] text = new byte[holder.remaining()];
+        holder.get(text);
+        if (!Utf8.isValid(text)) {
+            throw bad("the lock value is not valid UTF-8");
         }
-        if (hasLease) {
-            throw bad("'ttl' and 'lease' cannot be combined");
-        }
-        return new Command.WithLease(0, LeaseParameters.ttlMillis(ttl), put);
+        long waitMillis = queues ? LeaseCommand.QUEUE_ONLY_WAIT_MILLIS : 0;
+        return Acquisition.of(
+                arrival.mayBeDeserted(), name, Objects.requireNonNull(ttl), waitMillis, ByteBuffer.wrap(text));
     }
 
     private Precondition createCondition() {
@@ -341,16 +305,14 @@ final class BatchOperationBuilder {
         return bytes;
     }
 
-    private BatchOperation write(Key checked, Command command, Precondition condition) {
-        boolean named = seen.contains(Member.IDEMPOTENCY_KEY);
-        Command guarded = seen.contains(Member.FENCE) ? FencingTokens.guard(fence, command) : command;
-        Command once = named ? new Command.Idempotent(id(), guarded) : guarded;
-        long attached = seen.contains(Member.TTL) ? BatchOperation.OWN_LEASE : seen.contains(Member.LEASE) ? lease : 0;
-        return BatchOperation.write(
-                checked,
-                CommandCodec.encode(WriteIds.attach(writeId, once)),
-                named || writeId != null || Conditions.isIdempotent(condition),
-                attached);
+    private <W extends Write> BatchOperation write(W write, Function<W, Command> command) {
+        return write(write, command.apply(write));
+    }
+
+    private BatchOperation write(Write write, Command command) {
+        Command guarded = fence == null || op == Op.UNLOCK ? command : FencingTokens.guard(fence, command);
+        Command once = seen.contains(Member.IDEMPOTENCY_KEY) ? new Command.Idempotent(id(), guarded) : guarded;
+        return BatchOperation.write(write, CommandCodec.encode(WriteIds.attach(writeId, once)));
     }
 
     private IdempotencyKey id() {

@@ -1,6 +1,5 @@
 package io.balsa.port.http.batch;
 
-import io.balsa.base.json.JsonFactories;
 import io.balsa.base.json.SyntaxErrors;
 import io.balsa.port.http.server.JsonText;
 import io.balsa.port.http.server.Problem;
@@ -14,40 +13,30 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses the JSON of a batch. A structural error rejects the entire batch with {@link Refused}. An operation that is
  * well-formed but not allowed fails alone; see {@link BatchOperationBuilder}.
  */
-public final class BatchReader {
-    private static final int DEPTH_MAX = 32;
-    private static final JsonFactory JSON = JsonFactories.builder()
-            .streamReadConstraints(JsonFactories.limits()
-                    .maxNestingDepth(DEPTH_MAX)
-                    .maxStringLength(BatchService.BYTES_MAX)
-                    .build())
-            .build();
-
+final class BatchReader {
     private final JsonParser json;
-    private final BatchOperationBuilder builder = new BatchOperationBuilder();
+    private final ByteBuffer body;
+    private final BatchOperationBuilder builder;
 
-    private BatchReader(JsonParser json) {
+    private BatchReader(Arrival arrival, JsonParser json, ByteBuffer body) {
         this.json = json;
+        this.body = body;
+        this.builder = new BatchOperationBuilder(arrival);
     }
 
-    static List<BatchOperation> read(ByteBuffer body) {
-        try (JsonParser json = parser(body)) {
-            return new BatchReader(json).document();
+    static List<BatchOperation> read(Arrival arrival, ByteBuffer body) {
+        try (JsonParser json = JsonText.parser(body)) {
+            return new BatchReader(arrival, json, body).document();
         } catch (JacksonException notJson) {
             throw bad("the body is not valid JSON: " + SyntaxErrors.describe(notJson));
         } catch (CharConversionException notText) {
             throw bad("the body is not valid UTF-8");
         }
-    }
-
-    public static JsonParser parser(ByteBuffer body) throws CharConversionException {
-        return JsonText.parser(JSON, body);
     }
 
     private List<BatchOperation> document() {
@@ -100,7 +89,7 @@ public final class BatchReader {
         builder.clear();
         while (json.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = json.currentName();
-            BatchOperationBuilder.Member member = BatchOperationBuilder.Member.named(name);
+            Member member = Member.named(name);
             if (member == null) {
                 return "unknown field '" + Problems.truncated(name) + "'";
             }
@@ -108,12 +97,23 @@ public final class BatchReader {
                 return "duplicate field '" + name + "'";
             }
             json.nextToken();
-            String error = builder.read(member, json);
+            String error = member == Member.TXN ? transaction() : builder.read(member, json);
             if (error != null) {
                 return "'" + name + "' " + error;
             }
         }
         return builder.structuralError();
+    }
+
+    /** Passes a transaction on as text, so that it fails alone if it is invalid. */
+    private @Nullable String transaction() {
+        if (json.currentToken() != JsonToken.START_OBJECT) {
+            return "must be an object";
+        }
+        int from = (int) json.currentTokenLocation().getByteOffset();
+        json.skipChildren();
+        int to = (int) json.currentTokenLocation().getByteOffset() + 1;
+        return builder.read(Member.TXN, body.slice(body.position() + from, to - from));
     }
 
     private static Refused bad(String detail) {

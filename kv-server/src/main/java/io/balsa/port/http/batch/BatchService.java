@@ -3,21 +3,15 @@ package io.balsa.port.http.batch;
 import static io.balsa.port.http.support.CommonParameters.CONSISTENCY;
 import static io.balsa.port.http.support.CommonParameters.TIMEOUT;
 
-import io.balsa.kv.Command;
 import io.balsa.kv.KeyValue;
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.QueryResult;
-import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
-import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteResult;
-import io.balsa.port.http.lease.LeaseService;
 import io.balsa.port.http.lease.RenewalBatcher;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBuffer;
@@ -34,6 +28,7 @@ import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.support.Problems;
 import io.balsa.port.http.support.Responses;
 import io.balsa.port.http.support.RoutePermission;
+import io.balsa.port.http.support.Write;
 import io.balsa.raft.NodeId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -83,12 +78,12 @@ public final class BatchService implements Service {
     }
 
     private void start(Exchange exchange, ByteBuffer body) {
-        long timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
         Consistency consistency = CommonParameters.consistency(exchange.parameters());
+        Arrival arrival = new Arrival(exchange.startNanos(), exchange.mayBeDeserted());
         List<BatchOperation> operations =
                 BinaryBatchReader.accepts(exchange.head().contentType())
-                        ? BinaryBatchReader.read(body)
-                        : BatchReader.read(body);
+                        ? BinaryBatchReader.read(arrival, body)
+                        : BatchReader.read(arrival, body);
         int more = Math.max(0, operations.size() - 1);
         Node node = gateway.node(exchange);
         if (operations.stream().allMatch(BatchOperation::isRenewal)) {
@@ -103,9 +98,9 @@ public final class BatchService implements Service {
         if (operations.stream().noneMatch(BatchOperation::isWrite)) {
             exchange.response().markReadOnly();
         }
+        Batch batch = new Batch(gateway, exchange, node, operations, responder);
         exchange.delegate();
-        new Batch(exchange, operations, responder)
-                .start(node, consistency, timeoutMillis, exchange.head().idempotencySince());
+        batch.start(consistency);
     }
 
     /** Sends the response, after every operation has its result. */
@@ -148,19 +143,18 @@ public final class BatchService implements Service {
         if (operation.problem != null) {
             problem(json, operation.problem);
         } else if (operation.writeResult instanceof WriteResult.Applied applied) {
-            if (applied.outcome() instanceof Outcome.Denied denied) {
-                problem(json, responses.deniedInPart(exchange, targetOf(operation), denied.authenticated()));
-            } else {
-                outcome(exchange, json, operation, applied.outcome());
-            }
+            outcome(exchange, json, Objects.requireNonNull(operation.write), applied.outcome());
             return applied.outcome().revision();
         } else if (operation.writeResult instanceof WriteResult.NotApplied refused) {
             refused(exchange, json, refused.reason(), refused.leader());
         } else if (operation.writeResult instanceof WriteResult.Unknown unknown) {
-            problem(json, Problems.of(unknown.reason(), unknown.leader(), operation.idempotent));
+            problem(json, Problems.of(unknown.reason(), unknown.leader(), operation.isRepeatable()));
         } else if (operation.readResult instanceof ReadResult.Served served
                 && served.result() instanceof QueryResult.Denied denied) {
-            problem(json, responses.deniedInPart(exchange, targetOf(operation), denied.authenticated()));
+            problem(
+                    json,
+                    responses.deniedInPart(
+                            exchange, "get " + operation.key, denied.authenticated(), RoutePermission.READ));
         } else if (operation.readResult instanceof ReadResult.Served served) {
             found(json, operation, ((QueryResult.One) served.result()).keyValue());
             return served.result().revision();
@@ -170,28 +164,15 @@ public final class BatchService implements Service {
         return -1;
     }
 
-    private static void outcome(Exchange exchange, JsonBuffer json, BatchOperation operation, Outcome outcome) {
-        Problem problem = Problems.of(outcome);
+    private void outcome(Exchange exchange, JsonBuffer json, Write write, Outcome outcome) {
+        Problem problem = outcome instanceof Outcome.Denied denied
+                ? responses.deniedInPart(exchange, write.target(), denied.authenticated(), write.permission())
+                : write.problem(outcome);
         if (problem != null) {
             problem(json, problem);
-        } else if (outcome instanceof Outcome.Written written) {
-            json.field("status", written.created() ? 201 : 200);
-            KeyJson.fields(json, Objects.requireNonNull(operation.key), written);
-            if (operation.lease != 0) {
-                boolean isOwn = operation.lease == BatchOperation.OWN_LEASE;
-                json.field("lease", isOwn ? written.modRevision() : operation.lease);
-            }
-        } else if (outcome instanceof Outcome.Granted granted) {
-            long remainingMillis = LeaseService.remainingMillis(exchange, granted);
-            if (remainingMillis == 0) {
-                problem(json, Problems.of(Uncertainty.COMMIT_TIMEOUT, null, true));
-            } else {
-                json.field("status", 200);
-                LeaseService.fields(json, granted, remainingMillis);
-            }
-        } else if (outcome instanceof Outcome.Deleted deleted) {
-            json.field("status", 200);
-            KeyJson.fields(json, deleted);
+        } else {
+            json.field("status", write.status(outcome));
+            write.fields(json, outcome);
         }
     }
 
@@ -222,21 +203,6 @@ public final class BatchService implements Service {
         problem.fieldsTo(json);
         if (problem.code().retryAfter()) {
             json.field("retryAfter", RETRY_AFTER_SECONDS);
-        }
-    }
-
-    /** Returns the audit log target of an operation, such as {@code get app/1}. */
-    private static String targetOf(BatchOperation operation) {
-        if (operation.command == null) {
-            return "get " + operation.key;
-        }
-        try {
-            Command command = CommandCodec.decode(operation.command).unwrapped();
-            return command instanceof LeaseCommand.KeepAlive renewal
-                    ? "keepalive " + renewal.lease()
-                    : (command instanceof Command.Delete ? "delete " : "put ") + operation.key;
-        } catch (MalformedCommandException impossible) {
-            throw new AssertionError("this server encoded it", impossible);
         }
     }
 }

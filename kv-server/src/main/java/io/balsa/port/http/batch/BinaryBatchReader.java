@@ -1,6 +1,5 @@
 package io.balsa.port.http.batch;
 
-import io.balsa.port.http.batch.BatchOperationBuilder.Member;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.support.Problems;
@@ -28,9 +27,10 @@ final class BinaryBatchReader {
     private static final int MAGIC = '#' << 24 | 'B' << 16 | 'B' << 8 | '1';
 
     private final ByteBuffer body;
-    private final BatchOperationBuilder builder = new BatchOperationBuilder();
+    private final BatchOperationBuilder builder;
 
-    private BinaryBatchReader(ByteBuffer body) {
+    private BinaryBatchReader(Arrival arrival, ByteBuffer body) {
+        this.builder = new BatchOperationBuilder(arrival);
         this.body = body;
     }
 
@@ -45,12 +45,12 @@ final class BinaryBatchReader {
     }
 
     /**
-     * Returns the operations, which keep no reference to {@code body}.
+     * Returns the operations. Their encoded commands are copies, and the values in {@code body} are not read again.
      *
      * @throws Refused if the body is malformed or has too many operations
      */
-    static List<BatchOperation> read(ByteBuffer body) {
-        return new BinaryBatchReader(body.slice()).operations();
+    static List<BatchOperation> read(Arrival arrival, ByteBuffer body) {
+        return new BinaryBatchReader(arrival, body.slice()).operations();
     }
 
     private List<BatchOperation> operations() {
@@ -96,7 +96,7 @@ final class BinaryBatchReader {
         }
         int tag = Byte.toUnsignedInt(body.get());
         long length = Integer.toUnsignedLong(body.getInt());
-        Member member = tagged(tag);
+        Member member = Member.tagged(tag);
         if (member == null) {
             return "unknown field tag " + tag;
         }
@@ -111,22 +111,6 @@ final class BinaryBatchReader {
         body.position(body.position() + (int) length);
         String error = builder.read(member, content);
         return error == null ? null : "'" + member.text + "' " + error;
-    }
-
-    private static @Nullable Member tagged(int tag) {
-        return switch (tag) {
-            case 1 -> Member.OP;
-            case 2 -> Member.KEY;
-            case 3 -> Member.VALUE;
-            case 4 -> Member.IF_MATCH;
-            case 5 -> Member.IF_NONE_MATCH;
-            case 6 -> Member.IDEMPOTENCY_KEY;
-            case 7 -> Member.TTL;
-            case 8 -> Member.LEASE;
-            case 9 -> Member.FENCE;
-            case 10 -> Member.WRITE_ID;
-            default -> null;
-        };
     }
 
     private static Refused bad(String detail) {

@@ -6,6 +6,7 @@ import static io.balsa.port.http.support.WriteIds.WRITE_ID;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.Outcome;
+import io.balsa.node.WriteResult;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Headers;
 import io.balsa.port.http.server.Parameter;
@@ -15,10 +16,10 @@ import io.balsa.port.http.server.RequestHead;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
 import io.balsa.port.http.support.EntityTags;
-import io.balsa.port.http.support.KeyJson;
 import io.balsa.port.http.support.LeaseParameters;
 import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.support.RoutePermission;
+import io.balsa.port.http.support.SingleWrite;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -47,19 +48,24 @@ public final class AppendService implements Service {
                 .redirectsEarly(gateway::redirects);
     }
 
-    private void begin(Exchange exchange) {
-        byte[] prefix = exchange.variable();
-        if (prefix.length == 0) {
+    /** Validates a prefix. Throws {@link Refused} if it is empty or too long. */
+    public static Key prefix(byte[] bytes) {
+        if (bytes.length == 0) {
             throw new Refused(Problem.badRequest("the prefix is empty; append to a prefix such as 'queue/'"));
         }
-        if (prefix.length > Command.Append.PREFIX_BYTES_MAX) {
-            throw new Refused(Problem.tooLarge("the append prefix", Command.Append.PREFIX_BYTES_MAX, prefix.length));
+        if (bytes.length > Command.Append.PREFIX_BYTES_MAX) {
+            throw new Refused(Problem.tooLarge("the append prefix", Command.Append.PREFIX_BYTES_MAX, bytes.length));
         }
+        return Key.of(bytes);
+    }
+
+    private void begin(Exchange exchange) {
+        byte[] prefix = exchange.variable();
+        Key key = prefix(prefix);
         if (!isMeant(exchange, prefix)) {
             throw new Refused(Problem.badRequest("to write this key, use PUT (curl -X PUT). A POST creates a sequential"
                     + " key under a prefix; for that, end the prefix with '/', or add the parameter 'append'"));
         }
-        Key key = Key.of(prefix);
         exchange.readBody(KeyService.VALUE_BYTES_MAX, "the value", value -> append(exchange, key, value));
     }
 
@@ -77,19 +83,17 @@ public final class AppendService implements Service {
     }
 
     private void append(Exchange exchange, Key prefix, ByteBuffer value) {
-        Command.Append append = new Command.Append(prefix, value);
-        Command command = LeaseParameters.of(exchange, append);
-        gateway.write(exchange, command, outcome -> respond(exchange, append, outcome));
-    }
-
-    private static void respond(Exchange exchange, Command.Append append, Outcome outcome) {
-        Outcome.Written written = (Outcome.Written) outcome;
-        Key key = append.keyAt(written.revision());
-        exchange.response().header(Headers.LOCATION, location(exchange.rawVariable(), key.toString()));
-        exchange.response().header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
-        exchange.response().sendObject(201, json -> {
-            KeyJson.fields(json, key, written);
-            LeaseParameters.field(json, exchange.parameters(), written);
+        Command command = LeaseParameters.of(exchange, new Command.Append(prefix, value));
+        KeyWrite append = KeyWrite.of(prefix, command, false);
+        gateway.write(command, new SingleWrite(gateway, exchange, append) {
+            @Override
+            protected void succeeded(WriteResult.Applied applied) {
+                Outcome.Written written = (Outcome.Written) applied.outcome();
+                String key = append.keyOf(written).toString();
+                exchange.response().header(Headers.LOCATION, location(exchange.rawVariable(), key));
+                exchange.response().header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
+                super.succeeded(applied);
+            }
         });
     }
 

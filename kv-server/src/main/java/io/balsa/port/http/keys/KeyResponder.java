@@ -1,6 +1,5 @@
 package io.balsa.port.http.keys;
 
-import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
 import io.balsa.node.WriteResult;
@@ -10,22 +9,19 @@ import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.support.EntityTags;
 import io.balsa.port.http.support.KeyJson;
-import io.balsa.port.http.support.LeaseParameters;
-import io.balsa.port.http.support.Responses;
-import io.balsa.port.http.support.WriteResponder;
+import io.balsa.port.http.support.NodeGateway;
+import io.balsa.port.http.support.SingleWrite;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the response to a put or delete of one key. */
-class KeyResponder extends WriteResponder {
+class KeyResponder extends SingleWrite {
     /** Requests the previous value in the response. */
     static final Parameter PREV = new Parameter("prev");
 
-    private final Key key;
     private long keptLease;
 
-    KeyResponder(Responses responses, Exchange exchange, Key key, boolean idempotent) {
-        super(responses, exchange, idempotent);
-        this.key = key;
+    KeyResponder(NodeGateway gateway, Exchange exchange, KeyWrite write) {
+        super(gateway, exchange, write);
     }
 
     @Override
@@ -42,22 +38,18 @@ class KeyResponder extends WriteResponder {
     protected void succeeded(WriteResult.Applied applied) {
         JsonBuffer json = exchange.response().json();
         json.beginObject();
-        int status = 200;
+        write.fields(json, applied.outcome());
         if (applied.outcome() instanceof Outcome.Written written) {
             exchange.response().header(Headers.ETAG, EntityTags.ofJson(written.modRevision()));
-            KeyJson.fields(json, key, written);
-            LeaseParameters.field(json, exchange.parameters(), written);
             if (keptLease != 0) {
                 json.field("lease", keptLease);
             }
             previous(json, written.previous());
-            status = written.created() ? 201 : 200;
         } else if (applied.outcome() instanceof Outcome.Deleted deleted) {
-            KeyJson.fields(json, deleted);
             previous(json, deleted.previous());
         }
         json.endObject();
-        exchange.response().send(status, json);
+        exchange.response().send(write.status(applied.outcome()), json);
     }
 
     private void previous(JsonBuffer json, @Nullable KeyValue previous) {

@@ -14,6 +14,7 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.node.WriteResult;
 import io.balsa.port.http.server.Accept;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Headers;
@@ -102,7 +103,7 @@ public final class KeyService implements Service {
                     condition);
         } else {
             Command put = withLease(exchange, new Command.Put(key, value, condition, previous));
-            gateway.write(put, new KeyResponder(gateway.responses, exchange, key, Conditions.isIdempotent(condition)));
+            write(exchange, key, put, condition);
         }
     }
 
@@ -120,10 +121,14 @@ public final class KeyService implements Service {
         if (Conditions.listsOtherRevisions(exchange.head().ifMatch(), condition)) {
             writeIfAnyMatches(exchange, key, other -> new Command.Delete(key, other, previous), condition);
         } else {
-            gateway.write(
-                    new Command.Delete(key, condition, previous),
-                    new KeyResponder(gateway.responses, exchange, key, Conditions.isIdempotent(condition)));
+            write(exchange, key, new Command.Delete(key, condition, previous), condition);
         }
+    }
+
+    private void write(Exchange exchange, Key key, Command command, Precondition condition) {
+        gateway.write(
+                command,
+                new KeyResponder(gateway, exchange, KeyWrite.of(key, command, Conditions.isIdempotent(condition))));
     }
 
     /**
@@ -139,10 +144,12 @@ public final class KeyService implements Service {
                             "If-Match must contain a single revision when it is combined with an Idempotency-Key or a writeId"));
         }
         exchange.pausePipeline();
-        gateway.write(command.apply(first), new KeyResponder(gateway.responses, exchange, key, false) {
+        Command attempt = command.apply(first);
+        gateway.write(attempt, new KeyResponder(gateway, exchange, KeyWrite.of(key, attempt, false)) {
             @Override
-            protected boolean retries(Outcome outcome) {
-                long current = outcome instanceof Outcome.PreconditionFailed failed ? failed.modRevision() : 0;
+            protected boolean retries(WriteResult.Applied applied) {
+                long current =
+                        applied.outcome() instanceof Outcome.PreconditionFailed failed ? failed.modRevision() : 0;
                 if (current == 0 || !Conditions.match(exchange.head().ifMatch(), current)) {
                     return false;
                 }

@@ -4,16 +4,11 @@ import static io.balsa.port.http.support.CommonParameters.CONSISTENCY;
 import static io.balsa.port.http.support.CommonParameters.LIMIT;
 import static io.balsa.port.http.support.CommonParameters.TIMEOUT;
 
-import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
-import io.balsa.node.Uncertainty;
-import io.balsa.port.admission.RemainingTtl;
 import io.balsa.port.http.keys.RangeService;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBody;
-import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Limits;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Problem;
@@ -25,6 +20,7 @@ import io.balsa.port.http.support.LeaseParameters;
 import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.support.Problems;
 import io.balsa.port.http.support.RoutePermission;
+import io.balsa.port.http.support.SingleWrite;
 import java.nio.ByteBuffer;
 
 /** {@code /v1/leases}: grants, renews, lists and revokes leases. */
@@ -70,72 +66,24 @@ public final class LeaseService implements Service {
     }
 
     private void grant(Exchange exchange, ByteBuffer body) {
-        long ttlMillis = LeaseParameters.ttlMillis(JsonBody.read(body, "a JSON object such as {\"ttl\":\"30s\"}", "ttl")
-                .requiredText("ttl"));
-        gateway.write(
-                new LeaseCommand.Grant(ttlMillis),
-                new LeaseResponder(gateway, exchange, false, outcome -> granted(exchange, (Outcome.Granted) outcome)));
+        JsonBody members = JsonBody.read(body, "a JSON object such as {\"ttl\":\"30s\"}", "ttl");
+        Grant grant = Grant.of(members.requiredText("ttl"));
+        gateway.write(exchange, grant.command(), grant);
     }
 
     private void keepAlive(Exchange exchange) {
         exchange.admit();
-        LeaseCommand command = new LeaseCommand.KeepAlive(LeaseParameters.id(exchange.variable()), 0);
+        Renewal renewal = new Renewal(LeaseParameters.id(exchange.variable()), exchange.startNanos());
         gateway.write(
                 renewals.batching(gateway.node(exchange), gateway.responses.callers.credential(exchange), false),
-                command,
-                new LeaseResponder(gateway, exchange, true, outcome -> renewed(exchange, (Outcome.Granted) outcome)));
-    }
-
-    private static void renewed(Exchange exchange, Outcome.Granted renewal) {
-        long remainingMillis = remainingMillis(exchange, renewal);
-        if (remainingMillis == 0) {
-            exchange.response().send(Problems.of(Uncertainty.COMMIT_TIMEOUT, null, true));
-        } else {
-            send(exchange, 200, renewal, remainingMillis);
-        }
-    }
-
-    /**
-     * Returns the TTL that remains of a renewal, or 0 if that is below the shortest TTL that clients accept. The
-     * renewal then counts as timed out.
-     */
-    public static long remainingMillis(Exchange exchange, Outcome.Granted renewal) {
-        long millis = RemainingTtl.millis(renewal.ttlMillis(), exchange.startNanos());
-        return millis < LeaseCommand.TTL_MILLIS_MIN ? 0 : millis;
-    }
-
-    private static void granted(Exchange exchange, Outcome.Granted granted) {
-        send(exchange, 201, granted, granted.ttlMillis());
-    }
-
-    private static void send(Exchange exchange, int status, Outcome.Granted granted, long remainingMillis) {
-        JsonBuffer json = exchange.response().json();
-        json.beginObject();
-        fields(json, granted, remainingMillis);
-        json.endObject();
-        exchange.response().send(status, json);
-    }
-
-    public static void fields(JsonBuffer json, Outcome.Granted granted, long remainingMillis) {
-        json.field("lease", granted.lease());
-        json.field("ttlMillis", remainingMillis);
-        if (remainingMillis < granted.ttlMillis()) {
-            json.field("grantedTtlMillis", granted.ttlMillis());
-        }
+                renewal.command(),
+                new SingleWrite(gateway, exchange, renewal));
     }
 
     private void end(Exchange exchange) {
         exchange.admit();
-        LeaseCommand command = new LeaseCommand.Revoke(LeaseParameters.id(exchange.variable()));
-        gateway.write(exchange, command, outcome -> ended(exchange, outcome));
-    }
-
-    /** Responds with the number of keys that were deleted with the lease. */
-    public static void ended(Exchange exchange, Outcome outcome) {
-        exchange.response().sendObject(200, json -> {
-            json.field("deleted", ((Outcome.Ended) outcome).keys());
-            json.field("revision", outcome.revision());
-        });
+        Revocation revocation = Revocation.ofLease(LeaseParameters.id(exchange.variable()));
+        gateway.write(exchange, revocation.command(), revocation);
     }
 
     private void get(Exchange exchange) {

@@ -40,7 +40,7 @@ public final class RenewalBatcher {
     /** What renewals must have in common to share an entry. */
     private record Sender(Credential caller, boolean forwards, long timeoutMillis) {}
 
-    private record Renewal(long lease, WriteRequest request, Consumer<WriteResult> reply) {}
+    private record Delayed(long lease, WriteRequest request, Consumer<WriteResult> reply) {}
 
     public RenewalBatcher(Timer timer) {
         this.timer = timer;
@@ -61,7 +61,7 @@ public final class RenewalBatcher {
                 try {
                     if (CommandCodec.decode(request.command()) instanceof LeaseCommand.KeepAlive renewal) {
                         Group group = groupOf(new Sender(caller, target.forwards(), request.timeoutMillis()), target);
-                        group.renewals.add(new Renewal(renewal.lease(), request, reply));
+                        group.renewals.add(new Delayed(renewal.lease(), request, reply));
                         group.mayRaiseVersion |= mayRaiseVersion;
                     } else {
                         target.write(request, reply);
@@ -92,7 +92,7 @@ public final class RenewalBatcher {
     private static final class Group {
         private final Sender sender;
         private final Node node;
-        private final List<Renewal> renewals = new ArrayList<>();
+        private final List<Delayed> renewals = new ArrayList<>();
         private boolean mayRaiseVersion;
 
         Group(Sender sender, Node node) {
@@ -106,7 +106,7 @@ public final class RenewalBatcher {
             boolean isSupported = isActive || (mayRaiseVersion && node.status().isLeader());
             int size = isSupported && renewals.size() > 1 && hasFewGrants() ? LeaseCommand.KeepAliveAll.SIZE_MAX : 1;
             for (int from = 0; from < renewals.size(); from += size) {
-                List<Renewal> part = renewals.subList(from, Math.min(from + size, renewals.size()));
+                List<Delayed> part = renewals.subList(from, Math.min(from + size, renewals.size()));
                 if (part.size() == 1) {
                     node.write(part.get(0).request, part.get(0).reply);
                 } else {
@@ -124,9 +124,9 @@ public final class RenewalBatcher {
             return user != null && access.grantCount(user) <= GRANTS_MAX;
         }
 
-        private void submitCombined(List<Renewal> part, boolean isActive) {
+        private void submitCombined(List<Delayed> part, boolean isActive) {
             LeaseCommand command = new LeaseCommand.KeepAliveAll(
-                    part.stream().map(Renewal::lease).toList());
+                    part.stream().map(Delayed::lease).toList());
             long startNanos = System.nanoTime();
             node.write(
                     new WriteRequest(CommandCodec.encode(command), WriteRequest.NO_SINCE, sender.timeoutMillis),
@@ -134,7 +134,7 @@ public final class RenewalBatcher {
                         long leftMillis =
                                 sender.timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
                         for (int i = 0; i < part.size(); i++) {
-                            Renewal renewal = part.get(i);
+                            Delayed renewal = part.get(i);
                             if (result instanceof WriteResult.Applied applied
                                     && applied.outcome() instanceof Outcome.Renewed renewed
                                     && renewed.ttlMillis().get(i) > 0) {

@@ -4,7 +4,6 @@ import static io.balsa.port.http.support.CommonParameters.CONSISTENCY;
 import static io.balsa.port.http.support.CommonParameters.LIMIT;
 import static io.balsa.port.http.support.CommonParameters.TIMEOUT;
 
-import io.balsa.kv.Command;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -13,7 +12,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.Waiter;
 import io.balsa.node.Consistency;
-import io.balsa.port.http.lease.LeaseService;
+import io.balsa.port.http.lease.Revocation;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Limits;
@@ -42,6 +41,8 @@ public final class LockService implements Service {
     static final Parameter FENCE = new Parameter("fence");
     /** The lease ID of a queue entry. The request waits until that entry holds the lock. */
     private static final Parameter PLACE = new Parameter("place");
+    /** Also ends that wait once all earlier entries have the same value. */
+    private static final Parameter SHARED = new Parameter("shared");
 
     private static final Parameter PREFIX = new Parameter("prefix");
     private static final Parameter CURSOR = new Parameter("cursor");
@@ -85,7 +86,7 @@ public final class LockService implements Service {
                 .redirectsEarly(gateway::redirects);
         routes.get(LOCK, this::get)
                 .requires(RoutePermission.READ_LOCK)
-                .parameters(PLACE, Route.FORWARD, LockRequest.WAIT, LockRequest.QUEUE, CONSISTENCY, TIMEOUT);
+                .parameters(PLACE, SHARED, Route.FORWARD, LockRequest.WAIT, LockRequest.QUEUE, CONSISTENCY, TIMEOUT);
         routes.get(LOCKS, this::list)
                 .requires(RoutePermission.READ_LOCK)
                 .parameters(PREFIX, LockRequest.QUEUE, LIMIT, CURSOR, CONSISTENCY, TIMEOUT);
@@ -112,10 +113,8 @@ public final class LockService implements Service {
         Key name = LeaseParameters.lockName(exchange.variable());
         long fence = fence(exchange);
         exchange.admit();
-        gateway.write(
-                exchange,
-                new Command.Fenced(name, fence, new LeaseCommand.Revoke(fence)),
-                outcome -> LeaseService.ended(exchange, outcome));
+        Revocation release = Revocation.ofLock(name, fence);
+        gateway.write(exchange, release.command(), release);
     }
 
     private void get(Exchange exchange) {
@@ -126,6 +125,7 @@ public final class LockService implements Service {
             return;
         }
         refuse(exchange, LockRequest.WAIT, "without 'place'");
+        refuse(exchange, SHARED, "without 'place'");
         int waiters = exchange.parameters().flag(LockRequest.QUEUE) ? WAITERS_MAX + 1 : 0;
         gateway.read(exchange, new Query.Lock(name, waiters), LockService::found);
     }
@@ -140,7 +140,7 @@ public final class LockService implements Service {
                     responses.consistencyHeader(exchange, Consistency.LINEARIZABLE);
                     send(exchange, Objects.requireNonNull(found.holder()), 0);
                 })
-                .start(waitMillis);
+                .start(waitMillis, parameters.flag(SHARED));
     }
 
     private static void refuse(Exchange exchange, Parameter parameter, String when) {

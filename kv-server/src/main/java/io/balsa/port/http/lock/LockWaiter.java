@@ -7,6 +7,7 @@ import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Consistency;
+import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
@@ -71,7 +72,8 @@ final class LockWaiter {
         this.holds = holds;
     }
 
-    void start(long waitMillis) {
+    /** Begins the wait. If it {@code isShared}, the entry must be {@link EntryLifetime#CLIENT_RENEWED}. */
+    void start(long waitMillis, boolean isShared) {
         exchange.beginLongWait(this::cancel);
         Node node = gateway.node(exchange);
         Consumer<ReadResult> reply = result -> {
@@ -80,7 +82,9 @@ final class LockWaiter {
             }
         };
         if (lifetime != EntryLifetime.CLIENT_RENEWED) {
-            node.awaitLock(lease, lifetime == EntryLifetime.IDEMPOTENCY_KEY, waitMillis, reply);
+            LockWait kind =
+                    lifetime == EntryLifetime.IDEMPOTENCY_KEY ? LockWait.SERVER_RENEWED : LockWait.CLIENT_RENEWED;
+            node.awaitLock(lease, kind, waitMillis, reply);
             return;
         }
         // The lease ID comes from the client, so the lease may be queued for a different lock. A stale read suffices to
@@ -91,7 +95,7 @@ final class LockWaiter {
                     && isOfAnotherLock(found)) {
                 reply.accept(result);
             } else {
-                node.awaitLock(lease, false, waitMillis, reply);
+                node.awaitLock(lease, isShared ? LockWait.SHARED : LockWait.CLIENT_RENEWED, waitMillis, reply);
             }
         });
     }

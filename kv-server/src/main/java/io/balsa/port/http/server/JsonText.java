@@ -1,5 +1,6 @@
 package io.balsa.port.http.server;
 
+import io.balsa.base.json.JsonFactories;
 import io.balsa.client.internal.support.Utf8;
 import java.io.CharConversionException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,20 @@ import tools.jackson.core.json.JsonFactory;
  * pass a filter that inspects the raw bytes under a different spelling.
  */
 public final class JsonText {
+    private static final int DEPTH_MAX = 32;
+    private static final JsonFactory JSON = JsonFactories.builder()
+            .streamReadConstraints(JsonFactories.limits()
+                    .maxNestingDepth(DEPTH_MAX)
+                    .maxStringLength(Limits.REQUEST_BYTES_MAX)
+                    .build())
+            .build();
+
     private JsonText() {}
+
+    /** Returns a parser whose strings may be as large as a request. */
+    public static JsonParser parser(ByteBuffer body) throws CharConversionException {
+        return parser(JSON, body);
+    }
 
     /**
      * Returns a parser for {@code body}, without copying it if possible.

@@ -1,10 +1,12 @@
 package io.balsa.port.http.support;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.Key;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.PercentDecoder;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,6 +30,11 @@ public final class FencingTokens {
      * name is percent-encoded.
      */
     public static Command guard(String text, Command command) {
+        return parse(text, (name, token) -> new Command.Fenced(name, token, command));
+    }
+
+    /** Passes the lock name and the fencing token in {@code text} to {@code use}. */
+    public static <T> T parse(String text, BiFunction<Key, Long, T> use) {
         Matcher fence = FENCE.matcher(text);
         if (!fence.matches()) {
             throw new Refused(
@@ -35,6 +42,6 @@ public final class FencingTokens {
                             + Problems.truncated(text) + "'"));
         }
         byte[] name = PercentDecoder.decode(fence.group(1), "the lock name in the fence");
-        return new Command.Fenced(LeaseParameters.lockName(name), Long.parseLong(fence.group(2)), command);
+        return use.apply(LeaseParameters.lockName(name), Long.parseLong(fence.group(2)));
     }
 }

@@ -5,14 +5,13 @@ import io.balsa.client.internal.support.Utf8;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
-import io.balsa.kv.Outcome;
 import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Parameters;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses lock names and a key's lease: {@code ?ttl=30s} creates a dedicated lease, and {@code ?lease=57} uses an
@@ -27,25 +26,19 @@ public final class LeaseParameters {
     /** Attaches the write to the lease that the parameters specify. Throws {@link Refused} if they are invalid. */
     public static Command of(Exchange exchange, Command write) {
         Parameters parameters = exchange.parameters();
-        String ttl = parameters.word(TTL);
         byte[] lease = parameters.bytes(LEASE);
-        if (ttl != null && lease != null) {
+        return attach(parameters.word(TTL), lease == null ? 0 : id(lease), write);
+    }
+
+    /** Attaches the write to a new lease with this TTL, or to an existing one. Each is null or 0 if it is not given. */
+    public static Command attach(@Nullable String ttl, long lease, Command write) {
+        if (ttl != null && lease != 0) {
             throw new Refused(Problem.badRequest("'ttl' and 'lease' cannot be combined"));
         }
         if (ttl != null) {
             return new Command.WithLease(0, ttlMillis(ttl), write);
         }
-        return lease == null ? write : new Command.WithLease(id(lease), 0, write);
-    }
-
-    /** Writes the {@code lease} field if the request attached the key to a lease. */
-    public static void field(JsonBuffer json, Parameters parameters, Outcome.Written written) {
-        byte[] lease = parameters.bytes(LEASE);
-        if (lease != null) {
-            json.field("lease", id(lease));
-        } else if (parameters.has(TTL)) {
-            json.field("lease", written.modRevision());
-        }
+        return lease == 0 ? write : new Command.WithLease(lease, 0, write);
     }
 
     /** Parses a TTL such as {@code 30s} or {@code 24h}. Throws {@link Refused} if it is malformed or out of range. */

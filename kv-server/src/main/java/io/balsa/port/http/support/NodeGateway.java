@@ -13,8 +13,10 @@ import io.balsa.node.NodeStatus;
 import io.balsa.node.ReadResult;
 import io.balsa.node.Refusal;
 import io.balsa.node.WriteRequest;
+import io.balsa.node.WriteResult;
 import io.balsa.port.admission.auth.AuthenticatedNode;
 import io.balsa.port.http.server.Exchange;
+import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Route;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -40,6 +42,10 @@ public final class NodeGateway {
         write(command, WriteResponder.of(responses, exchange, respond));
     }
 
+    public void write(Exchange exchange, Command command, Write write) {
+        write(command, new SingleWrite(this, exchange, write));
+    }
+
     public void write(Command command, WriteResponder responder) {
         write(node(responder.exchange), command, responder);
     }
@@ -58,29 +64,54 @@ public final class NodeGateway {
         long since = id == null ? WriteRequest.NO_SINCE : exchange.head().idempotencySince();
         WriteRequest request = new WriteRequest(encoded, since, timeoutMillis);
         exchange.delegate();
-        if (HistoryCost.mayExceedLimit(command)
-                && node.status().state().history().enabled()) {
-            unlessItDiscardsHistory(exchange, command, () -> target.write(request, responder));
+        if (mayDiscardHistory(command)) {
+            Consumer<Problem> reject = problem -> {
+                responses.raftHeaders(
+                        exchange, node.status().leader(), node.status().term());
+                exchange.response().send(problem);
+            };
+            writeUnlessItDiscardsHistory(exchange, command, request, responder, reject);
         } else {
             target.write(request, responder);
         }
     }
 
+    /** Returns whether a command must be submitted with {@link #writeUnlessItDiscardsHistory}. */
+    public boolean mayDiscardHistory(Command command) {
+        return HistoryCost.mayExceedLimit(command)
+                && node.status().state().history().enabled();
+    }
+
     /**
      * Rejects a command that would discard the history of all keys. The state machine cannot, because old logs must replay
      * to the same state. The check therefore misses what is written between it and the command.
+     *
+     * @param reply receives the result of the write, or that of a check that has failed, on any thread
+     * @param reject receives the rejection instead, on the event loop
      */
-    private void unlessItDiscardsHistory(Exchange exchange, Command command, Runnable write) {
+    public void writeUnlessItDiscardsHistory(
+            Exchange exchange,
+            Command command,
+            WriteRequest request,
+            Consumer<WriteResult> reply,
+            Consumer<Problem> reject) {
         // The leader has applied the writes that it has acknowledged, so it needs no further round trip.
         Consistency consistency = node.status().isLeader() ? Consistency.STALE : Consistency.LINEARIZABLE;
-        readFirst(exchange, new Query.DiscardsHistory(command), consistency, served -> {
-            if (((QueryResult.DiscardsHistory) served.result()).discards()) {
-                responses.raftHeaders(exchange, served.leader(), served.term());
-                exchange.response().send(Problems.discardsHistory(HistoryCost.BYTES_MAX));
-            } else {
-                write.run();
+        Node target = node(exchange);
+        target.read(new Query.DiscardsHistory(command), consistency, request.timeoutMillis(), exchange.then(result -> {
+            switch (result) {
+                case ReadResult.Refused refused ->
+                    reply.accept(new WriteResult.NotApplied(refused.reason(), refused.leader(), refused.term()));
+                case ReadResult.Served served
+                when served.result() instanceof QueryResult.Denied denied ->
+                    reply.accept(new WriteResult.Applied(
+                            new Outcome.Denied(denied.revision(), denied.authenticated()), 0, served.term()));
+                case ReadResult.Served served
+                when ((QueryResult.DiscardsHistory) served.result()).discards() ->
+                    reject.accept(Problems.discardsHistory(HistoryCost.BYTES_MAX));
+                case ReadResult.Served _ -> target.write(request, reply);
             }
-        });
+        }));
     }
 
     /** Submits a query with the request's consistency and timeout. {@code sink} receives its result, unless an error response was sent. */

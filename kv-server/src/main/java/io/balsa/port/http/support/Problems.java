@@ -149,7 +149,8 @@ public final class Problems {
     public static Problem batchFull(int limit) {
         return Problem.of(
                         BATCH_FULL,
-                        "the reads of a batch can return at most " + limit + " bytes; read this key in another request")
+                        "the reads of a batch can return at most " + limit
+                                + " bytes; send this operation in another request")
                 .asRetryable()
                 .with("limit", limit);
     }

@@ -134,21 +134,21 @@ public final class Responses {
         if (!known) {
             exchange.response().header(AUTHENTICATE, BEARER);
         }
-        exchange.response().send(denial(exchange, known));
+        exchange.response().send(denial(exchange, known, (RoutePermission) exchange.permission()));
     }
 
     /**
      * Audits a denial that does not become the HTTP status, such as that of one operation in a batch, and returns its
      * error.
      */
-    public Problem deniedInPart(Exchange exchange, @Nullable String target, boolean known) {
+    public Problem deniedInPart(Exchange exchange, @Nullable String target, boolean known, RoutePermission needed) {
         recordUser(exchange);
-        Problem problem = denial(exchange, known);
+        Problem problem = denial(exchange, known, needed);
         exchange.audit(target, problem.code().status(), problem.code().text());
         return problem;
     }
 
-    private Problem denial(Exchange exchange, boolean known) {
+    private Problem denial(Exchange exchange, boolean known, RoutePermission needed) {
         if (!known && exchange.head().authorization() != null) {
             return Problems.invalidToken();
         }
@@ -157,7 +157,7 @@ public final class Responses {
             return Problems.certificateLoginOff();
         }
         String user = known ? user(exchange) : null;
-        return user == null ? Problems.denied(known) : ((RoutePermission) exchange.permission()).deniedTo(user);
+        return user == null ? Problems.denied(known) : needed.deniedTo(user);
     }
 
     /** Responds to a request that the node rejected, with a redirect if another server is the leader. */

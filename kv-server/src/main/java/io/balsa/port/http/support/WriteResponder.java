@@ -42,8 +42,13 @@ public abstract class WriteResponder implements Consumer<WriteResult>, Runnable 
     protected abstract void succeeded(WriteResult.Applied applied);
 
     /** May submit another command instead of responding, and returns whether it did. */
-    protected boolean retries(Outcome outcome) {
+    protected boolean retries(WriteResult.Applied applied) {
         return false;
+    }
+
+    /** Returns the error that an outcome stands for, or null for a success. */
+    protected @Nullable Problem problem(Outcome outcome) {
+        return Problems.of(outcome);
     }
 
     @Override
@@ -58,7 +63,7 @@ public abstract class WriteResponder implements Consumer<WriteResult>, Runnable 
         if (reply instanceof WriteResult.Applied applied) {
             if (applied.outcome() instanceof Outcome.Denied denied) {
                 responses.denied(exchange, denied.authenticated());
-            } else if (!retries(applied.outcome())) {
+            } else if (!retries(applied)) {
                 applied(applied);
             }
         } else if (reply instanceof WriteResult.NotApplied refused) {
@@ -80,7 +85,7 @@ public abstract class WriteResponder implements Consumer<WriteResult>, Runnable 
         if (exchange.parameters().has(WriteIds.WRITE_ID) || isKeyWrite(outcome)) {
             responses.writeSinceHeader(exchange, applied.index());
         }
-        Problem problem = Problems.of(outcome);
+        Problem problem = problem(outcome);
         if (problem == null) {
             succeeded(applied);
         } else {

@@ -3,10 +3,12 @@ package io.balsa.port.http.txn;
 import io.balsa.base.json.InvalidJsonException;
 import io.balsa.base.json.JsonFields;
 import io.balsa.base.json.SyntaxErrors;
+import io.balsa.base.text.Durations;
 import io.balsa.kv.Command;
 import io.balsa.kv.DuplicateKeyException;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.RangeRead;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
@@ -18,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -29,7 +32,7 @@ public final class TxnParser {
             "{\"if\":[{\"key\":\"a\",\"exists\":true}],\"then\":[{\"delete\":{\"key\":\"a\"}}]}";
 
     private static final List<String> COMPARISONS =
-            List.of("modRevision", "createRevision", "version", "value", "exists");
+            List.of("modRevision", "createRevision", "version", "value", "exists", "count");
     private static final List<String> CONDITION_FIELDS = List.of(
             "key",
             "modRevision",
@@ -40,12 +43,16 @@ public final class TxnParser {
             "encoding",
             "prefix",
             "compare",
-            "keyEncoding");
-    private static final List<String> OPERATIONS = List.of("put", "delete", "get", "incr", "list");
+            "keyEncoding",
+            "count",
+            "lock",
+            "fence");
+    private static final List<String> OPERATIONS = List.of("put", "delete", "get", "incr", "list", "append");
 
     private final JsonParser json;
     private final int valueBytesMax;
     private final Set<Key> writtenInBranch = new HashSet<>();
+    private final List<TxnOperation.Append> appendsInBranch = new ArrayList<>();
 
     private TxnParser(JsonParser json, int valueBytesMax) {
         this.json = json;
@@ -77,6 +84,7 @@ public final class TxnParser {
                 throw invalid("duplicate field '" + name + "'");
             }
             writtenInBranch.clear();
+            appendsInBranch.clear();
             switch (name) {
                 case "if" -> conditions = entries(name, this::condition);
                 case "then" -> then = entries(name, this::operation);
@@ -122,6 +130,15 @@ public final class TxnParser {
 
     private TxnCondition condition(String position) throws InvalidJsonException {
         JsonFields fields = new JsonFields(json, position, CONDITION_FIELDS);
+        if (fields.has("encoding") && !fields.has("value")) {
+            throw fields.invalid("'encoding' is allowed only with 'value'");
+        }
+        if (fields.has("lock")) {
+            return onLock(fields);
+        }
+        if (fields.has("fence")) {
+            throw fields.invalid("'fence' is allowed only with 'lock'");
+        }
         List<String> given = new ArrayList<>(COMPARISONS);
         given.removeIf(name -> !fields.has(name));
         if (given.isEmpty()) {
@@ -130,11 +147,11 @@ public final class TxnParser {
         if (given.size() > 1) {
             throw fields.invalid("'" + given.get(0) + "' and '" + given.get(1) + "' must be separate conditions");
         }
-        if (fields.has("encoding") && !fields.has("value")) {
-            throw fields.invalid("'encoding' is allowed only with 'value'");
-        }
         String name = given.get(0);
         TxnCondition.Relation relation = relation(fields);
+        if (name.equals("count")) {
+            return new TxnCondition.CompareCount(prefix(fields), relation, notNegative(fields, name, ""));
+        }
         if (fields.has("prefix") || relation != TxnCondition.Relation.EQUAL) {
             return comparison(fields, name, relation);
         }
@@ -145,6 +162,27 @@ public final class TxnParser {
             case "value" -> new TxnCondition.ValueIs(key(fields), value(fields));
             default -> new TxnCondition.Exists(key(fields), fields.flag(name));
         };
+    }
+
+    private TxnCondition onLock(JsonFields fields) throws InvalidJsonException {
+        for (String other : CONDITION_FIELDS) {
+            if (fields.has(other)
+                    && !List.of("lock", "fence", "value", "encoding").contains(other)) {
+                throw fields.invalid("'lock' and '" + other + "' cannot be combined");
+            }
+        }
+        if (!fields.has("fence") && !fields.has("value")) {
+            throw fields.invalid("a condition on a lock requires 'fence', which is 0 for a free lock, or 'value'");
+        }
+        byte[] name = fields.text("lock");
+        if (name.length == 0) {
+            throw fields.invalid("the lock name is empty");
+        }
+        fields.checkSize("the lock name", name.length, LeaseCommand.LOCK_BYTES_MAX);
+        long fence = fields.has("fence") ? notNegative(fields, "fence", "; use 0 for a free lock") : 0;
+        return fields.has("value")
+                ? new TxnCondition.QueueValuesAre(Key.of(name), fence, value(fields))
+                : new TxnCondition.HolderIs(Key.of(name), fence);
     }
 
     private static TxnCondition.Relation relation(JsonFields fields) throws InvalidJsonException {
@@ -192,11 +230,15 @@ public final class TxnParser {
     }
 
     private static long operand(JsonFields fields, String name) throws InvalidJsonException {
-        long expected = fields.number(name);
-        if (expected < 0) {
-            throw fields.invalid("'" + name + "' must not be negative; use 0 for a key that does not exist");
+        return notNegative(fields, name, "; use 0 for a key that does not exist");
+    }
+
+    private static long notNegative(JsonFields fields, String name, String hint) throws InvalidJsonException {
+        long number = fields.number(name);
+        if (number < 0) {
+            throw fields.invalid("'" + name + "' must not be negative" + hint);
         }
-        return expected;
+        return number;
     }
 
     private TxnOperation operation(String position) throws InvalidJsonException {
@@ -210,21 +252,59 @@ public final class TxnParser {
             case "get" -> List.of("key", "keyEncoding");
             case "list" -> List.of("prefix", "limit");
             case "incr" -> List.of("key", "by", "keyEncoding");
+            case "append" -> List.of("prefix", "value", "encoding", "lease", "ttl", "grant");
             default -> throw invalid(position + ": " + JsonFields.unknown("operation", name, OPERATIONS));
         };
         json.nextToken();
         JsonFields fields = new JsonFields(json, position, allowed);
-        TxnOperation operation =
-                name.equals("list") || fields.has("prefix") ? ofPrefix(name, fields) : ofKey(name, fields);
+        TxnOperation operation = name.equals("append")
+                ? append(fields)
+                : name.equals("list") || fields.has("prefix") ? ofPrefix(name, fields) : ofKey(name, fields);
         if (json.nextToken() != JsonToken.END_OBJECT) {
             throw invalid(position + ": each operation must be a separate array element");
         }
         return operation;
     }
 
-    private static TxnOperation ofPrefix(String name, JsonFields fields) throws InvalidJsonException {
+    private TxnOperation append(JsonFields fields) throws InvalidJsonException {
+        byte[] prefix = prefix(fields).start();
+        fields.checkSize("the append prefix", prefix.length, Command.Append.PREFIX_BYTES_MAX);
+        if (Stream.of("lease", "ttl", "grant").filter(fields::has).count() > 1) {
+            throw fields.invalid("'lease', 'ttl' and 'grant' cannot be combined");
+        }
+        boolean isGranted = fields.has("grant");
+        long ttlMillis = isGranted || fields.has("ttl") ? ttlMillis(fields, isGranted ? "grant" : "ttl") : 0;
+        TxnOperation.Append append = new TxnOperation.Append(
+                new Command.Append(Key.of(prefix), value(fields)), lease(fields), ttlMillis, isGranted);
+        for (TxnOperation.Append earlier : appendsInBranch) {
+            if (earlier.append().prefix().equals(append.append().prefix())) {
+                throw fields.invalid(
+                        "a branch can append to a prefix only once, because the key ends with the revision");
+            }
+            if (earlier.ttlMillis() != 0 && ttlMillis != 0) {
+                throw fields.invalid("only one append of a branch can have 'ttl' or 'grant'; use 'lease' for several");
+            }
+        }
+        appendsInBranch.add(append);
+        return append;
+    }
+
+    private static long ttlMillis(JsonFields fields, String name) throws InvalidJsonException {
+        long millis = Durations.parseMillis(new String(fields.text(name), StandardCharsets.UTF_8));
+        if (millis < LeaseCommand.TTL_MILLIS_MIN || millis > LeaseCommand.TTL_MILLIS_MAX) {
+            throw fields.invalid("'" + name + "' must be a duration from 1s to 365d, such as 30s");
+        }
+        return millis;
+    }
+
+    private TxnOperation ofPrefix(String name, JsonFields fields) throws InvalidJsonException {
         if (name.equals("delete")) {
-            return new TxnOperation.DeleteRange(prefix(fields), false);
+            KeyRange range = prefix(fields);
+            if (appendsInBranch.stream()
+                    .anyMatch(earlier -> range.contains(earlier.append().keyAt(0)))) {
+                throw fields.invalid("this would delete the key that the branch appends; delete the prefix first");
+            }
+            return new TxnOperation.DeleteRange(range, false);
         }
         long limit = fields.has("limit") ? fields.number("limit") : 0;
         if (fields.has("limit") && (limit < 1 || limit > Integer.MAX_VALUE)) {

@@ -2,8 +2,8 @@ package io.balsa.port.http.txn;
 
 import io.balsa.base.json.InvalidJsonException;
 import io.balsa.kv.Command;
-import io.balsa.port.http.batch.BatchReader;
 import io.balsa.port.http.keys.KeyService;
+import io.balsa.port.http.server.JsonText;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import java.io.CharConversionException;
@@ -15,7 +15,7 @@ final class TxnReader {
     private TxnReader() {}
 
     static Command.Txn read(ByteBuffer body) {
-        try (JsonParser json = BatchReader.parser(body)) {
+        try (JsonParser json = JsonText.parser(body)) {
             return TxnParser.parse(json, KeyService.VALUE_BYTES_MAX);
         } catch (InvalidJsonException invalid) {
             throw new Refused(problem(invalid));

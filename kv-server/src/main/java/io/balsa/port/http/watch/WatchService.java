@@ -134,7 +134,7 @@ public final class WatchService implements Service {
                 previous,
                 exchange.head().wantsHeartbeats(),
                 responses::isSlowFollower,
-                () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null),
+                () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null, RoutePermission.WATCH),
                 open);
         refuseIf(stream.isRefused());
         exchange.response().mayStall();

@@ -236,6 +236,21 @@ class AccessContractTest {
     }
 
     @Test
+    void aDenialInABatchNamesThePermissionOfItsOperation() {
+        String body = """
+                {"operations":[{"op":"lock","name":"b","ttl":"9s"},{"op":"append","prefix":"b/","value":"x"},
+                  {"op":"txn","txn":{"if":[{"lock":"b","fence":0}],"then":[]}},
+                  {"op":"txn","txn":{"then":[{"append":{"prefix":"b/","value":"x"}}]}},
+                  {"op":"append","prefix":"app/","value":"x"}]}""";
+        JsonNode results = as("app", "POST", "/v1/batch", body).json().path("results");
+        assertThat(results.findValuesAsString("status")).containsExactly("403", "403", "403", "403", "201");
+        assertThat(results.at("/0/detail"))
+                .isEqualTo(as("app", "POST", "/v1/locks/b", "{\"ttl\":\"9s\"}")
+                        .json()
+                        .path("detail"));
+    }
+
+    @Test
     void binaryBatchOperationsAreAuthorizedIndividually() {
         byte[] body = BinaryBodies.batch(List.of(
                 BinaryBodies.operation("op", "put", "key", "app/binary", "value", "x"),

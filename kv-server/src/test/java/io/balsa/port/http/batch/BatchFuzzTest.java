@@ -28,7 +28,7 @@ final class BatchFuzzTest implements FuzzTest {
 
     @Override
     public void check(byte[] input) throws Exception {
-        check(BatchReader::read, input);
+        check(bytes -> BatchReader.read(new Arrival(0, false), bytes), input);
     }
 
     static void check(Function<ByteBuffer, List<BatchOperation>> reader, byte[] input) throws Exception {

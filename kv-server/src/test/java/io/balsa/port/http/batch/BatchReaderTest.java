@@ -31,7 +31,7 @@ final class BatchReaderTest {
 
     private static void isRead(ByteBuffer body) {
         ByteBuffer before = body.duplicate();
-        List<BatchOperation> operations = BatchReader.read(body);
+        List<BatchOperation> operations = BatchReader.read(new Arrival(0, false), body);
         assertThat(operations).hasSize(1);
         assertThat(operations.get(0).key).hasToString("abc");
         assertThat(body).isEqualTo(before);

@@ -32,6 +32,13 @@ final class BinaryBatchContractTest {
                   {"op":"put","key":"a","value":"x"},
                   {"op":"get","key":"a","ifMatch":4,"ifNoneMatch":9},
                   {"op":"delete","key":"a"},
+                  {"op":"append","prefix":"q/","value":"x","ttl":"15s"},
+                  {"op":"txn","txn":{"then":[{"incr":{"key":"n"}}]},"fence":"a=3"},
+                  {"op":"grant","ttl":"15s"},
+                  {"op":"revoke","lease":7},
+                  {"op":"lock","name":"ü","ttl":"15s","value":"me","queue":true},
+                  {"op":"lock","name":"a","ttl":"15s"},
+                  {"op":"unlock","fence":"a=3"},
                   {"op":"keepalive","lease":7}]}""";
         byte[] bytes = {'a', -1, 0};
         byte[] binary = batch(List.of(
@@ -42,10 +49,17 @@ final class BinaryBatchContractTest {
                 operation("op", "put", "key", "a", "value", "x"),
                 operation("op", "get", "key", "a", "ifMatch", 4L, "ifNoneMatch", 9L),
                 operation("op", "delete", "key", "a"),
+                operation("op", "append", "prefix", "q/", "value", "x", "ttl", "15s"),
+                operation("op", "txn", "txn", "{\"then\":[{\"incr\":{\"key\":\"n\"}}]}", "fence", "a=3"),
+                operation("op", "grant", "ttl", "15s"),
+                operation("op", "revoke", "lease", 7L),
+                operation("op", "lock", "name", "ü", "ttl", "15s", "value", "me", "queue", ""),
+                operation("op", "lock", "name", "a", "ttl", "15s"),
+                operation("op", "unlock", "fence", "a=3"),
                 operation("op", "keepalive", "lease", 7L)));
-        List<BatchOperation> expected = BatchReader.read(ByteBuffer.wrap(utf8(json)));
+        List<BatchOperation> expected = BatchReader.read(new Arrival(0, false), ByteBuffer.wrap(utf8(json)));
 
-        List<BatchOperation> actual = BinaryBatchReader.read(ByteBuffer.wrap(binary));
+        List<BatchOperation> actual = BinaryBatchReader.read(new Arrival(0, false), ByteBuffer.wrap(binary));
         Arrays.fill(binary, (byte) 0); // The server reuses the body's memory.
 
         assertThat(actual).allMatch(operation -> operation.problem == null);
@@ -55,7 +69,7 @@ final class BinaryBatchContractTest {
     }
 
     private static List<Object> fields(BatchOperation of) {
-        return Arrays.asList(of.command, of.key, of.condition, of.ifNoneMatch, of.idempotent, of.lease);
+        return Arrays.asList(of.command, of.key, of.condition, of.ifNoneMatch, of.write);
     }
 
     @Test
@@ -94,7 +108,7 @@ final class BinaryBatchContractTest {
 
     @Test
     void malformedOperationRejectsTheEntireBatch() {
-        assertMalformed(operation(), "requires 'op' and 'key'");
+        assertMalformed(operation(), "requires 'op'");
         assertMalformed(operation("op", "fetch", "key", "m"), "'op' must be");
         assertMalformed(operation("op", "put", "key", "m"), "a put requires 'value'");
         assertMalformed(operation("op", "get", "key", "m", "value", "x"), "a get does not accept 'value'");

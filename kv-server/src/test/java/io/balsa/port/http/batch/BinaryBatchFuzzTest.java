@@ -23,6 +23,6 @@ final class BinaryBatchFuzzTest implements FuzzTest {
 
     @Override
     public void check(byte[] input) throws Exception {
-        BatchFuzzTest.check(BinaryBatchReader::read, input);
+        BatchFuzzTest.check(bytes -> BinaryBatchReader.read(new Arrival(0, false), bytes), input);
     }
 }

@@ -10,8 +10,21 @@ public final class BinaryBodies {
     public static final String CONTENT_TYPE = "application/vnd.balsa.batch";
 
     /** The field names, in the order of their tags. */
-    private static final List<String> FIELDS =
-            List.of("op", "key", "value", "ifMatch", "ifNoneMatch", "idempotencyKey", "ttl", "lease", "fence");
+    private static final List<String> FIELDS = List.of(
+            "op",
+            "key",
+            "value",
+            "ifMatch",
+            "ifNoneMatch",
+            "idempotencyKey",
+            "ttl",
+            "lease",
+            "fence",
+            "writeId",
+            "prefix",
+            "name",
+            "txn",
+            "queue");
 
     private BinaryBodies() {}
 

@@ -1,0 +1,116 @@
+package io.balsa.port.http.txn;
+
+import io.balsa.kv.Command;
+import io.balsa.kv.Key;
+import io.balsa.kv.KeyValue;
+import io.balsa.kv.Outcome;
+import io.balsa.kv.TxnOperation;
+import io.balsa.kv.TxnResult;
+import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.port.http.server.Refused;
+import io.balsa.port.http.support.KeyJson;
+import io.balsa.port.http.support.RoutePermission;
+import io.balsa.port.http.support.Write;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** A transaction, whose result has one entry for each operation of the branch that was taken. */
+public record Transaction(Command.Txn command) implements Write {
+    /** Parses a transaction. Throws {@link Refused} if it is invalid. */
+    public static Transaction of(ByteBuffer json) {
+        return new Transaction(TxnReader.read(json));
+    }
+
+    List<TxnOperation> branch(Outcome outcome) {
+        return ((Outcome.Transacted) outcome).succeeded() ? command.then() : command.otherwise();
+    }
+
+    @Override
+    public void fields(JsonBuffer json, Outcome outcome) {
+        Outcome.Transacted transacted = (Outcome.Transacted) outcome;
+        List<TxnOperation> operations = branch(outcome);
+        json.field("succeeded", transacted.succeeded());
+        json.field("revision", transacted.revision());
+        json.beginArray("results");
+        for (int i = 0; i < operations.size(); i++) {
+            result(json, operations.get(i), transacted.results().get(i), transacted.revision());
+        }
+        json.endArray();
+    }
+
+    /** Writes an operation's result in the form of the equivalent standalone response. */
+    private static void result(JsonBuffer json, TxnOperation operation, TxnResult result, long revision) {
+        Key key = keyOf(operation);
+        if (result instanceof TxnResult.Found found && found.keyValue() == null) {
+            json.nullElement();
+            return;
+        }
+        json.beginObject();
+        if (result instanceof TxnResult.Found found && found.keyValue() != null) {
+            KeyJson.fields(json, found.keyValue(), true);
+        } else if (operation instanceof TxnOperation.Append append) {
+            written(json, append.append().keyAt(revision), revision, 1, revision);
+            if (append.lease() != 0 || append.ttlMillis() != 0) {
+                json.field("lease", append.lease() == 0 ? revision : append.lease());
+            }
+        } else if (result instanceof TxnResult.Written written) {
+            written(json, key, revision, written.version(), written.createRevision());
+        } else if (result instanceof TxnResult.Updated updated) {
+            KeyValue previous = Objects.requireNonNull(updated.previous());
+            written(json, key, revision, previous.version() + 1, previous.createRevision());
+        } else if (result instanceof TxnResult.Deleted deleted) {
+            KeyJson.fields(json, new Outcome.Deleted(revision, deleted.deleted(), null));
+        } else if (result instanceof TxnResult.Incremented incremented) {
+            json.field("value", incremented.value());
+            written(json, key, revision, incremented.version(), incremented.createRevision());
+        } else if (result instanceof TxnResult.Range deleted && operation.writes()) {
+            KeyJson.fields(json, new Outcome.Deleted(revision, deleted.count(), null));
+        } else if (result instanceof TxnResult.Range listed) {
+            json.beginArray("items");
+            for (KeyValue item : listed.items()) {
+                json.beginObject();
+                KeyJson.fields(json, item, true);
+                json.endObject();
+            }
+            json.endArray();
+            json.field("count", listed.count());
+        }
+        json.endObject();
+    }
+
+    private static void written(JsonBuffer json, Key key, long revision, long version, long createRevision) {
+        KeyJson.fields(json, key, new Outcome.Written(revision, version, createRevision, null));
+    }
+
+    @Override
+    public RoutePermission permission() {
+        return RoutePermission.WRITE;
+    }
+
+    @Override
+    public String target() {
+        return "txn " + keys();
+    }
+
+    /** Returns the keys, prefixes and locks of the transaction, as its target in the audit log. */
+    Set<Key> keys() {
+        Set<Key> keys = new LinkedHashSet<>();
+        command.conditions()
+                .forEach(condition -> keys.add(Key.wrap(condition.range().start())));
+        command.operations().forEach(operation -> keys.add(keyOf(operation)));
+        return keys;
+    }
+
+    /** Returns the key or prefix of an operation that this route accepts. */
+    private static Key keyOf(TxnOperation operation) {
+        return switch (operation) {
+            case TxnOperation.GetRange list -> Key.wrap(list.read().range().start());
+            case TxnOperation.DeleteRange delete -> Key.wrap(delete.range().start());
+            case TxnOperation.Append append -> append.append().prefix();
+            default -> ((TxnOperation.SingleKey) operation).key();
+        };
+    }
+}
