@@ -201,7 +201,8 @@ public final class CallOption {
 
     private static <T> T only(String what, @Nullable T earlier, T later) {
         if (earlier != null && !earlier.equals(later)) {
-            throw new IllegalArgumentException("a call accepts only one " + what + "; remove one of the options");
+            throw new IllegalArgumentException("a call accepts only one " + what + "; remove one of the options"
+                    + (later instanceof Fence ? ", or use a transaction with Txn.held for each lock" : ""));
         }
         return later;
     }

@@ -76,7 +76,8 @@ public final class DistributedLock {
      * @throws IllegalArgumentException if the wait is negative
      */
     public Held acquire(Duration wait) {
-        return parts.calls().await("lock " + OneLine.of(lock.name()), () -> acquireAsync(wait));
+        return parts.calls()
+                .await("lock " + OneLine.of(lock.name()), () -> parts.locks().acquireBlocking(lock, checked(wait)));
     }
 
     /**
@@ -87,10 +88,14 @@ public final class DistributedLock {
      * @throws IllegalArgumentException if the wait is negative
      */
     public CompletableFuture<Held> acquireAsync(Duration wait) {
+        return parts.locks().acquire(lock, checked(wait));
+    }
+
+    private static Duration checked(Duration wait) {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("wait must not be negative; got " + wait);
         }
-        return parts.locks().acquire(lock, wait);
+        return wait;
     }
 
     /**

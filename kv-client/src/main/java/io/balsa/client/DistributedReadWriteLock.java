@@ -10,8 +10,8 @@ import java.time.Duration;
  * A waiter that loses its lease rejoins at the end. The lock is not reentrant, is not owned by a thread, and cannot be
  * upgraded or downgraded. Even a reader that acquires it again must wait if a writer has arrived in between.
  *
- * <p>All callers queue for the lock {@code rwlocks/NAME}. A reader holds it only to store a leased key under
- * {@code rwlocks/NAME/}, with a fenced write. A writer keeps it, and waits until those keys are gone.
+ * <p>A reader stores a leased key under {@code rwlocks/NAME/}. A writer holds the lock {@code rwlocks/NAME}, and waits
+ * until those keys are gone. A reader that finds a writer in that lock's queue joins the queue too.
  */
 public final class DistributedReadWriteLock {
     private final ReadWriteQueue queue;
@@ -35,8 +35,7 @@ public final class DistributedReadWriteLock {
      * Acquires the lock for reading, after all earlier writers. The wait continues during server outages. If the call
      * fails, the caller leaves the queue. A paused reader can lose the lock unnoticed: see {@link Permit#key}.
      *
-     * @param wait the maximum time to wait for writers, which may be zero. Earlier readers can add to it: they pass
-     *     the queue one at a time, and one that has stalled fails this call after the client's deadline
+     * @param wait the maximum time to wait for writers, which may be zero.
      * @return the read lock; close it to release it
      * @throws NotAppliedException with the code {@code lock_held} if the lock did not become free in time,
      *     {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}

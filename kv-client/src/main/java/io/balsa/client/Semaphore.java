@@ -8,7 +8,7 @@ import java.time.Duration;
  * thread-safe.
  *
  * <p>Each permit is stored as a key with a lease under {@code semaphores/NAME/}. Waiters queue for the lock
- * {@code semaphores/NAME}, and only the lock holder can take a permit. A paused process may continue to use a permit
+ * {@code semaphores/NAME}, and while it is held, only its holder can take a permit. A paused process may continue to use a permit
  * that has expired: see {@link Permit#key}.
  */
 public final class Semaphore {

@@ -5,6 +5,7 @@ import io.balsa.client.internal.protocol.TxnComparison;
 import io.balsa.client.internal.protocol.TxnRequest;
 import io.balsa.client.internal.protocol.TxnStep;
 import io.balsa.client.internal.support.Utf8;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -230,6 +231,51 @@ public final class Txn {
     }
 
     /**
+     * Tests whether a lock is still held. A transaction with several such conditions is fenced by several locks.
+     *
+     * @param lock the lock, or the leadership of an election
+     * @return the condition
+     */
+    public static TxnCondition held(Held lock) {
+        return held(Objects.requireNonNull(lock, "lock is null").name(), lock.fence());
+    }
+
+    /**
+     * Tests whether a lock is held with the given fencing token.
+     *
+     * @param lock the name of the lock
+     * @param fence the holder's fencing token
+     * @return the condition
+     * @throws IllegalArgumentException if the token is less than 1
+     */
+    public static TxnCondition held(String lock, long fence) {
+        return new TxnCondition(TxnComparison.holder(lock, Lifetime.checked(fence)));
+    }
+
+    /**
+     * Tests whether nobody holds a lock.
+     *
+     * @param lock the name of the lock
+     * @return the condition
+     */
+    public static TxnCondition free(String lock) {
+        return new TxnCondition(TxnComparison.holder(lock, 0));
+    }
+
+    /**
+     * Tests the number of keys that begin with a prefix, as in {@code count("queue/", 100).less()}. The servers count at
+     * most one key more than {@code keys}, which is subject to the limit of 10,000 keys in all prefixes of a transaction.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @param keys the expected number
+     * @return the condition
+     * @throws IllegalArgumentException if the number is negative
+     */
+    public static TxnCondition count(String prefix, long keys) {
+        return new TxnCondition(TxnComparison.count(prefix, keys));
+    }
+
+    /**
      * Creates or overwrites a key.
      *
      * @param key the key
@@ -358,6 +404,76 @@ public final class Txn {
      */
     public static TxnOperation putKeepingLease(Key key, byte[] value) {
         return new TxnOperation(TxnStep.put(key, copy(value), Lifetime.KEPT));
+    }
+
+    /**
+     * Creates a sequential key: the prefix, followed by the transaction's revision. A branch can append to each prefix once.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @param value the value
+     * @return the operation, whose result is available from {@link TxnResult#appended}
+     */
+    public static TxnOperation append(String prefix, String value) {
+        return new TxnOperation(TxnStep.append(Key.of(prefix), text(value), null));
+    }
+
+    /**
+     * Creates a sequential key that expires. Only one append of a branch can have a TTL.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @param value the value
+     * @param ttl the time to live, from 1 second to 365 days
+     * @return the operation, whose result is available from {@link TxnResult#appended}
+     */
+    public static TxnOperation append(String prefix, String value, Duration ttl) {
+        return new TxnOperation(TxnStep.append(Key.of(prefix), text(value), Lifetime.ttl(ttl)));
+    }
+
+    /**
+     * Creates a sequential key and attaches it to a lease. If the lease is lost or closed, the whole transaction is rejected.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @param value the value
+     * @param lease the lease
+     * @return the operation, whose result is available from {@link TxnResult#appended}
+     */
+    public static TxnOperation append(String prefix, String value, Lease lease) {
+        return new TxnOperation(TxnStep.append(Key.of(prefix), text(value), Lifetime.of(lease)));
+    }
+
+    /**
+     * Creates a sequential key: the prefix, followed by the transaction's revision. A branch can append to each prefix once.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @param value the value
+     * @return the operation, whose result is available from {@link TxnResult#appended}
+     */
+    public static TxnOperation append(String prefix, byte[] value) {
+        return new TxnOperation(TxnStep.append(Key.of(prefix), copy(value), null));
+    }
+
+    /**
+     * Creates a sequential key that expires. Only one append of a branch can have a TTL.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @param value the value
+     * @param ttl the time to live, from 1 second to 365 days
+     * @return the operation, whose result is available from {@link TxnResult#appended}
+     */
+    public static TxnOperation append(String prefix, byte[] value, Duration ttl) {
+        return new TxnOperation(TxnStep.append(Key.of(prefix), copy(value), Lifetime.ttl(ttl)));
+    }
+
+    /**
+     * Creates a sequential key and attaches it to a lease. If the lease is lost or closed, the whole transaction is rejected.
+     *
+     * @param prefix the prefix, which must not be empty
+     * @param value the value
+     * @param lease the lease
+     * @return the operation, whose result is available from {@link TxnResult#appended}
+     */
+    public static TxnOperation append(String prefix, byte[] value, Lease lease) {
+        return new TxnOperation(TxnStep.append(Key.of(prefix), copy(value), Lifetime.of(lease)));
     }
 
     /**

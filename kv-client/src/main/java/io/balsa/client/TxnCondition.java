@@ -15,30 +15,30 @@ public final class TxnCondition {
     }
 
     /**
-     * Requires the key's revision, version or value to be less than the one in this condition.
+     * Requires the revision, version, value or count to be less than the one in this condition.
      *
      * @return the modified copy
-     * @throws IllegalStateException if this condition tests whether a key exists
+     * @throws IllegalStateException if this condition tests a lock, or whether a key exists
      */
     public TxnCondition less() {
         return new TxnCondition(comparison.comparing("<"));
     }
 
     /**
-     * Requires the key's revision, version or value to be greater than the one in this condition.
+     * Requires the revision, version, value or count to be greater than the one in this condition.
      *
      * @return the modified copy
-     * @throws IllegalStateException if this condition tests whether a key exists
+     * @throws IllegalStateException if this condition tests a lock, or whether a key exists
      */
     public TxnCondition greater() {
         return new TxnCondition(comparison.comparing(">"));
     }
 
     /**
-     * Requires the key's revision, version or value to differ from the one in this condition.
+     * Requires the revision, version, value or count to differ from the one in this condition.
      *
      * @return the modified copy
-     * @throws IllegalStateException if this condition tests whether a key exists
+     * @throws IllegalStateException if this condition tests a lock, or whether a key exists
      */
     public TxnCondition notEqual() {
         return new TxnCondition(comparison.comparing("!="));
@@ -49,7 +49,7 @@ public final class TxnCondition {
      * prefix, the condition is evaluated as for a missing key.
      *
      * @return the modified copy
-     * @throws IllegalStateException if the key is not valid UTF-8
+     * @throws IllegalStateException if the key is not valid UTF-8, or this condition tests a lock
      */
     public TxnCondition forPrefix() {
         return new TxnCondition(comparison.forPrefix());

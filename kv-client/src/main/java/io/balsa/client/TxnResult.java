@@ -29,7 +29,7 @@ public final class TxnResult {
      *
      * @param succeeded whether all conditions were true
      * @param revision the store revision after the transaction
-     * @param results one {@link PutResult}, {@code Boolean}, {@code Optional<KeyValue>}, {@link TxnList} or
+     * @param results one {@link PutResult}, {@link AppendResult}, {@code Boolean}, {@code Optional<KeyValue>}, {@link TxnList} or
      *     {@code Long} per operation
      * @return the result
      * @throws IllegalArgumentException if an entry has an unsupported type
@@ -67,6 +67,17 @@ public final class TxnResult {
      */
     public PutResult put(int index) {
         return (PutResult) result(index, TxnStep.Kind.PUT);
+    }
+
+    /**
+     * Returns the result of an append operation.
+     *
+     * @param index the operation's zero-based position in the executed branch
+     * @return the new key and its revision
+     * @throws IllegalArgumentException if there is no append at this index
+     */
+    public AppendResult appended(int index) {
+        return (AppendResult) result(index, TxnStep.Kind.APPEND);
     }
 
     /**

@@ -203,10 +203,7 @@ final class RoutingTest {
             return Response.json(201, "{\"lease\":" + ids.incrementAndGet() + ",\"ttlMillis\":8000}");
         });
         BalsaClient client = client(BalsaClient.builder(), server.url());
-        LongStream.range(0, 30)
-                .mapToObj(i -> client.leaseAsync(Duration.ofMinutes(1)))
-                .toList()
-                .forEach(CompletableFuture::join);
+        LongStream.range(0, 30).forEach(i -> client.lease(Duration.ofMinutes(1)));
         batched.await();
         assertThat(server.requests())
                 .extracting(Request::body)

@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -110,18 +109,33 @@ final class ReadWriteLockTest {
     @Test
     void readerThatLosesItsTurnJustBeforeRegisteringWaitsForTheNextWriter() {
         CompletableFuture<Held> writer = new CompletableFuture<>();
-        try (BalsaClient paused = beforeRegistering(() -> {
+        Held earlier = lock.acquireWrite(LONG);
+        try (BalsaClient paused = beforeAttempt(2, () -> {
                     revokeHead();
                     writer.complete(lock.acquireWrite(LONG));
                 })
                 .build()) {
             CompletableFuture<Permit> reader =
                     RecipeServer.inThread(() -> lockOf(paused).acquireRead(LONG));
+            awaitQueue(2);
+            earlier.close();
             Held held = writer.join();
             RecipeServer.eventually(() -> reader.isDone() || queueLength() == 2);
             assertThat(readerKeys()).isZero();
             held.close();
             reader.join().close();
+        }
+    }
+
+    @Test
+    void readersProceedPastAnEarlierReaderThatHasStalledInTheQueue() {
+        Held writer = lock.acquireWrite(LONG);
+        CompletableFuture<Held> stalled = client.lock(path).value("reader").acquireAsync(LONG);
+        awaitQueue(2);
+        writer.close();
+        try (Held head = stalled.join()) {
+            lock.acquireRead(Duration.ZERO).close();
+            assertThat(head.isAlive()).isTrue();
         }
     }
 
@@ -142,7 +156,7 @@ final class ReadWriteLockTest {
     @Tag("slow")
     void registrationWithAnUnknownOutcomeIsRemoved() throws IOException {
         try (TcpProxy proxy = new TcpProxy(0, server.port);
-                BalsaClient deaf = beforeRegistering(() -> proxy.cut(TcpProxy.Direction.BACK))
+                BalsaClient deaf = beforeAttempt(1, () -> proxy.cut(TcpProxy.Direction.BACK))
                         .endpoints("http://127.0.0.1:" + proxy.port())
                         .discovery(false)
                         .deadline(Duration.ofSeconds(5))
@@ -190,13 +204,13 @@ final class ReadWriteLockTest {
         return owner.readWriteLock(name).ttl(Caller.LONG_TTL);
     }
 
-    /** Builds a client that runs {@code fault} before its first reader stores its key. */
-    private static ClientBuilder beforeRegistering(Runnable fault) {
-        AtomicBoolean isFirst = new AtomicBoolean(true);
+    /** Builds a client that runs {@code fault} before a reader's attempt with this number to store its key. */
+    private static ClientBuilder beforeAttempt(int number, Runnable fault) {
+        AtomicInteger attempts = new AtomicInteger();
         return server.client().token(server.operatorToken).observer(new ClientObserver() {
             @Override
             public CallObserver called(CallInfo call) {
-                if (call.kind().equals("append") && isFirst.getAndSet(false)) {
+                if (call.kind().equals("permit") && attempts.incrementAndGet() == number) {
                     fault.run();
                 }
                 return new CallObserver() {};

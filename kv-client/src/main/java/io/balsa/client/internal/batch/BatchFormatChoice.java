@@ -34,9 +34,7 @@ final class BatchFormatChoice {
         if (!features.has(endpoint, Feature.BATCHES)) {
             return null;
         }
-        return queue == BatchEntry.Queue.WRITES && features.has(endpoint, Feature.BINARY_BATCHES)
-                ? BatchFormat.BINARY
-                : BatchFormat.JSON;
+        return queue.writes() && features.has(endpoint, Feature.BINARY_BATCHES) ? BatchFormat.BINARY : BatchFormat.JSON;
     }
 
     boolean needsTest(BatchFormat format) {

@@ -49,10 +49,13 @@ public final class BatchLane {
      */
     private static final int RENEWALS_MAX = 90;
 
+    /** Like {@link #RENEWALS_MAX}, for releases, which also have an idempotency key. */
+    private static final int RELEASES_MAX = 64;
+
     private static final int RENEWAL_REQUESTS_MAX = 32;
 
-    /** After this time, an unanswered lease renewal no longer counts as in flight, so that its retry can be sent. */
-    private static final Duration RENEWAL_REQUEST_MAX = Duration.ofMillis(250);
+    /** After this time, an unanswered request about leases or locks no longer holds back others, whose TTL may be short. */
+    private static final Duration LEASE_REQUEST_MAX = Duration.ofMillis(250);
 
     /** The age at which a request's in-flight slot is freed, in case an internal error has dropped its timeout. */
     private static final long SLOT_NANOS_MAX = 2 * REQUEST_MAX.toNanos();
@@ -181,7 +184,7 @@ public final class BatchLane {
         if (mayBatch && !canSend()) {
             return taken;
         }
-        int operationsMax = !mayBatch ? 1 : queue == BatchEntry.Queue.RENEWALS ? RENEWALS_MAX : OPERATIONS_MAX;
+        int operationsMax = mayBatch ? operationsMax() : 1;
         long bytes = 0;
         BatchedExchange first;
         while (taken.size() < operationsMax && (first = waiting.peek()) != null) {
@@ -201,6 +204,14 @@ public final class BatchLane {
         return taken;
     }
 
+    private int operationsMax() {
+        return switch (queue) {
+            case RENEWALS -> RENEWALS_MAX;
+            case RELEASES -> RELEASES_MAX;
+            default -> OPERATIONS_MAX;
+        };
+    }
+
     // Guarded by this.
     private boolean canSend() {
         int requests = slots.size();
@@ -208,7 +219,7 @@ public final class BatchLane {
             // One stalled request must not delay the renewals of other leases.
             return requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
-        boolean isFull = waiting.size() >= OPERATIONS_MAX || waitingBytes >= BYTES_MAX;
+        boolean isFull = waiting.size() >= operationsMax() || waitingBytes >= BYTES_MAX;
         return (requests == 0 || (requests < REQUESTS_MAX && isFull)) && sessionsInUse() < SESSIONS_MAX;
     }
 
@@ -253,7 +264,10 @@ public final class BatchLane {
     }
 
     private Duration slotTime() {
-        return queue == BatchEntry.Queue.RENEWALS ? RENEWAL_REQUEST_MAX : REQUEST_MAX;
+        return switch (queue) {
+            case ACQUISITIONS, RELEASES, RENEWALS -> LEASE_REQUEST_MAX;
+            default -> REQUEST_MAX;
+        };
     }
 
     private void requestEnded(Slot slot) {

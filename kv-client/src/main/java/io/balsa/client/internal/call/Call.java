@@ -4,6 +4,7 @@ import io.balsa.client.FenceLostException;
 import io.balsa.client.Held;
 import io.balsa.client.Lease;
 import io.balsa.client.NotAppliedException;
+import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
@@ -62,6 +63,11 @@ public record Call<T>(
 
     public Call<T> with(Operation<T> changed) {
         return new Call<>(changed, options, leases, pin, onServed, usesSession, job);
+    }
+
+    /** Returns a copy that can travel in a batch as {@code entry}, unless that is null. */
+    public Call<T> batchedAs(@Nullable BatchEntry entry) {
+        return with(operation.batchedAs(entry));
     }
 
     /** Returns a copy whose deadline is at most {@code limit}, which must be positive. */

@@ -3,6 +3,7 @@ package io.balsa.client.internal.call;
 import io.balsa.client.Consistency;
 import io.balsa.client.Held;
 import io.balsa.client.Lease;
+import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Fence;
 import io.balsa.client.internal.protocol.IdempotencyKey;
 import io.balsa.client.internal.protocol.Lifetime;
@@ -110,6 +111,27 @@ public record CallOptions(
         Map<String, String> fenced = new HashMap<>(headers);
         fenced.put("If-Fence", fence.header());
         return fenced;
+    }
+
+    /** Returns an operation with these options as a batch entry. {@code key} must be UTF-8. */
+    public BatchEntry batchEntry(
+            BatchEntry.Queue queue,
+            BatchEntry.Op op,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Precondition condition,
+            @Nullable Lifetime named) {
+        return new BatchEntry(
+                queue,
+                op,
+                key,
+                value,
+                condition,
+                named,
+                op == BatchEntry.Op.GET ? null : fence,
+                idempotencyKey,
+                null,
+                deadline);
     }
 
     /** Returns the leases and locks that must still be alive for the write to be sent. */

@@ -6,7 +6,6 @@ import io.balsa.client.internal.batch.RenewalSenders;
 import io.balsa.client.internal.batch.Sender;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.net.LongPoll;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.net.TokenTransport;
 import io.balsa.client.internal.protocol.Fence;
@@ -204,7 +203,7 @@ public final class Calls {
      */
     public <T> CompletableFuture<T> startInternal(Call<T> call) {
         ObservedCall observed = observers.callStarted(call.operation(), true);
-        return begin(invocation(call, endpoints, Sender.unbatched(transport::open), observed), observed, null);
+        return begin(invocation(call, endpoints, sender, observed), observed, null);
     }
 
     /** Sends the renewals that {@code task} starts in as few requests as possible. */
@@ -238,13 +237,10 @@ public final class Calls {
         }
     }
 
-    /** Starts a background call that waits for a lock, on a dedicated connection. */
+    /** Starts a background call that waits for an event, on a connection that no other request has to wait for. */
     @SuppressWarnings("CollectionUndefinedEquality") // Compared by identity.
     public <T> CompletableFuture<T> startLongPoll(Call<T> call) {
-        Sender own = (endpoint, operation, cluster) -> new LongPoll(
-                () -> transport.stream(endpoint, operation.request().get().expecting(cluster)),
-                call.options().deadline(),
-                clock);
+        Sender own = Sender.unbatched(transport::openLongPoll);
         ObservedCall observed = observers.callStarted(call.operation(), true);
         CompletableFuture<T> poll = begin(invocation(call, endpoints, own, observed), observed, null);
         longPolls.add(poll);

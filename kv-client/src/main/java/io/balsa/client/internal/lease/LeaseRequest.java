@@ -7,8 +7,10 @@ import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.StepChain;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseRequest<R, T> {
     private final Leases leases;
     private final Call<R> call;
-    private final Function<R, LeaseCalls.Granted> granted;
-    private final Function<RenewingLease, T> wrap;
+    private final Function<R, LeaseCalls.@Nullable Granted> granted;
+    private final BiFunction<R, RenewingLease, T> wrap;
     private final Consumer<RenewingLease> discard;
     private final long requestedAtNanos;
     private final StepChain steps;
@@ -33,13 +35,14 @@ public final class LeaseRequest<R, T> {
     /**
      * Creates a request that has not started.
      *
+     * @param granted returns the lease in a response. If it has none, the request fails with {@code lock_held}
      * @param discard disposes of a lease that arrives after a cancellation, or while the client is closing
      */
     public LeaseRequest(
             Leases leases,
             Call<R> call,
-            Function<R, LeaseCalls.Granted> granted,
-            Function<RenewingLease, T> wrap,
+            Function<R, LeaseCalls.@Nullable Granted> granted,
+            BiFunction<R, RenewingLease, T> wrap,
             Consumer<RenewingLease> discard) {
         this.leases = leases;
         this.call = call;
@@ -64,19 +67,37 @@ public final class LeaseRequest<R, T> {
         return result;
     }
 
+    /** Like {@link #start}, for a lease that blocks other clients, and is therefore undone if the outcome is unknown. */
+    public CompletableFuture<T> startFor(
+            String lock, Cluster cluster, Duration ttl, Function<Call<R>, CompletableFuture<R>> sender) {
+        return start(request -> {
+            CompletableFuture<R> response = sender.apply(request);
+            var unused = response.whenComplete((_, failure) -> {
+                if (failure instanceof UnknownOutcomeException) {
+                    leases.releases().undo(lock, call, granted, cluster, ttl);
+                }
+            });
+            return response;
+        });
+    }
+
     private NotAppliedException closed() {
         return Lifecycle.closed(call.operation().name());
     }
 
     private void responded(R response, @Nullable Throwable failure) {
-        if (failure != null) {
+        LeaseCalls.Granted found = failure == null ? granted.apply(response) : null;
+        if (found == null) {
             settled.complete(true);
-            result.completeExceptionally(failure);
+            result.completeExceptionally(
+                    failure != null
+                            ? failure
+                            : new NotAppliedException(
+                                    "lock_held", call.operation().name() + ": not free"));
         } else {
-            RenewingLease kept =
-                    leases.startRenewing(granted.apply(response), Objects.requireNonNull(grantor), requestedAtNanos);
+            RenewingLease kept = leases.startRenewing(found, Objects.requireNonNull(grantor), requestedAtNanos);
             lease = kept;
-            T wrapped = wrap.apply(kept);
+            T wrapped = wrap.apply(response, kept);
             if (leases.lifecycle().isClosed() || !result.complete(wrapped)) {
                 discard.accept(kept);
                 result.completeExceptionally(closed());

@@ -8,7 +8,6 @@ import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.request.LeaseCalls;
-import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.Scheduler;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Revokes closed leases in the background. Thread-safe. */
@@ -69,18 +69,22 @@ public final class LeaseRevoker {
     }
 
     /**
-     * Removes the queue entry that a lock request with an unknown outcome may have created. Only a repetition of that
+     * Removes the queue entry or permit that a request with an unknown outcome may have created. Only a repetition of that
      * request reveals the entry, and its idempotency key keeps a delayed copy from creating another.
      *
      * <p>Each repetition that arrives renews the entry. If their responses are lost, the repetitions therefore end after
      * one TTL, and the entry expires after another.
      */
-    public void undo(String lock, Call<LockCalls.LockResponse> request, Cluster cluster, Duration ttl) {
-        Cleanup<LockCalls.LockResponse> repetition = new Cleanup<>(
-                request.onlyIn(cluster),
-                ttl,
-                (entry, failure) ->
-                        entry == null ? null : revoke(entry.lease().id(), cluster, ttl, ReleaseReason.UNUSED));
+    public <R> void undo(
+            String lock,
+            Call<R> request,
+            Function<R, LeaseCalls.@Nullable Granted> granted,
+            Cluster cluster,
+            Duration ttl) {
+        Cleanup<R> repetition = new Cleanup<>(request.onlyIn(cluster), ttl, (response, _) -> {
+            LeaseCalls.Granted lease = response == null ? null : granted.apply(response);
+            return lease == null ? null : revoke(lease.id(), cluster, ttl, ReleaseReason.UNUSED);
+        });
         track(lock, repetition.done);
         repetition.sendLater();
     }

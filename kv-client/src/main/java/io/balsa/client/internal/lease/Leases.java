@@ -118,7 +118,7 @@ public final class Leases implements AutoCloseable {
 
     private <T> LeaseRequest<LeaseCalls.Granted, T> request(
             Call<LeaseCalls.Granted> call, Function<RenewingLease, T> wrap, Consumer<RenewingLease> unwanted) {
-        return new LeaseRequest<>(this, call, Function.identity(), wrap, unwanted);
+        return new LeaseRequest<>(this, call, granted -> granted, (_, lease) -> wrap.apply(lease), unwanted);
     }
 
     /**

@@ -60,6 +60,9 @@ public final class LockAcquisition {
     public interface Progress {
         Progress IGNORED = new Progress() {};
 
+        /** Like {@link #IGNORED}, if no application callback depends on the result, so that any thread may complete it. */
+        Progress BLOCKING = new Progress() {};
+
         /** Reports that the servers have confirmed the queue entry. */
         default void queued() {}
 
@@ -213,7 +216,8 @@ public final class LockAcquisition {
                 calls.startInternal(request.pacedInBackoff(job).reportingCluster(cluster -> grantor = cluster));
         lastRequest = response.whenComplete(steps.after(response, deadline, (lockResponse, failure) -> {
             if (failure instanceof UnknownOutcomeException) {
-                undoRequest.set(() -> leases.releases().undo(lock.name(), request, target, lock.ttl()));
+                undoRequest.set(() -> leases.releases()
+                        .undo(lock.name(), request, LockCalls.LockResponse::lease, target, lock.ttl()));
             }
             if (failure == null) {
                 onEntryCreated(lockResponse);
@@ -277,7 +281,8 @@ public final class LockAcquisition {
             return;
         }
         Duration wait = TimeLimit.min(left, WAIT_MAX);
-        Call<Holder> call = LockCalls.await(lock.name(), entry.id(), wait, calls.pacer()::isBackingOff, options)
+        Call<Holder> call = LockCalls.await(
+                        lock.name(), entry.id(), wait, lock.isShared(), calls.pacer()::isBackingOff, options)
                 .onlyIn(entry.grantor());
         isPollOutdated = calls.isRouteOutdated();
         CompletableFuture<Holder> next = calls.startLongPoll(call.pacedBy(job));
@@ -362,7 +367,12 @@ public final class LockAcquisition {
             }
             steps.end();
         };
-        if (outcome.compareAndSet(null, report)) {
+        if (!outcome.compareAndSet(null, report)) {
+            return;
+        }
+        if (progress.equals(Progress.BLOCKING)) {
+            report.run();
+        } else {
             leases.runCallback(report);
         }
     }

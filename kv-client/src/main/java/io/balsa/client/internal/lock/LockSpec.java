@@ -14,21 +14,27 @@ import java.time.Duration;
  *
  * @param ttl how long the lock remains held after its last renewal
  * @param value what other clients see while the lock is held
+ * @param isShared whether an acquisition may also succeed once all earlier entries have the same value. Its entry then
+ *     does not hold the lock, and fences nothing
  */
-public record LockSpec(String name, Duration ttl, String value) {
+public record LockSpec(String name, Duration ttl, String value, boolean isShared) {
     /** Creates a request with the default TTL and no value. */
     public LockSpec(String name) {
-        this(name, Leases.DEFAULT_TTL, "");
+        this(name, Leases.DEFAULT_TTL, "", false);
     }
 
     /** Throws IllegalArgumentException if the TTL is out of range. */
     public LockSpec withTtl(Duration newTtl) {
         String unused = Lifetime.text(newTtl);
-        return new LockSpec(name, newTtl, value);
+        return new LockSpec(name, newTtl, value, isShared);
     }
 
     public LockSpec withValue(String newValue) {
-        return new LockSpec(name, ttl, newValue);
+        return new LockSpec(name, ttl, newValue, isShared);
+    }
+
+    public LockSpec shared() {
+        return new LockSpec(name, ttl, value, true);
     }
 
     /** Builds the request for this lock. If it {@code queues}, a lock that is held yields a queue entry. */

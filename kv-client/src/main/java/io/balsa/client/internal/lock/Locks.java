@@ -6,7 +6,6 @@ import io.balsa.client.Lease;
 import io.balsa.client.LeaseLoss;
 import io.balsa.client.LockInfo;
 import io.balsa.client.NotAppliedException;
-import io.balsa.client.UnknownOutcomeException;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
@@ -22,7 +21,7 @@ import io.balsa.client.internal.watch.SharedWatches;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Acquires and reads locks. A lock is held by the first lease in its queue, so {@link Leases} renews it. Thread-safe. */
 public final class Locks {
@@ -39,6 +38,12 @@ public final class Locks {
     /** Queues for the lock. Cancelling the result leaves the queue. */
     public CompletableFuture<Held> acquire(LockSpec lock, Duration wait) {
         return acquire(lock, wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.IGNORED)
+                .result();
+    }
+
+    /** Like {@link #acquire}, for a thread that blocks on the result. Its callbacks must not block. */
+    public CompletableFuture<Held> acquireBlocking(LockSpec lock, Duration wait) {
+        return acquire(lock, wait, LeaseLoss.Kind.LOCK, LockAcquisition.Progress.BLOCKING)
                 .result();
     }
 
@@ -67,22 +72,13 @@ public final class Locks {
         Cluster cluster = calls.cluster();
         Call<LockCalls.LockResponse> call =
                 lock.request(false, calls.defaults().withIdempotencyKey(), cluster, leases.releases());
-        Function<RenewingLease, Held> hold =
-                lease -> new HeldLock(name, leases.observed(LeaseLoss.Kind.LOCK, name, lease.forLock(name)));
-        Function<Call<LockCalls.LockResponse>, CompletableFuture<LockCalls.LockResponse>> send = request -> {
-            CompletableFuture<LockCalls.LockResponse> response = calls.startBlocking(request);
-            var unused = response.whenComplete((acquired, failure) -> {
-                if (failure instanceof UnknownOutcomeException) {
-                    leases.releases().undo(name, call, cluster, lock.ttl());
-                }
-            });
-            return response;
-        };
+        BiFunction<LockCalls.LockResponse, RenewingLease, Held> hold =
+                (_, lease) -> new HeldLock(name, leases.observed(LeaseLoss.Kind.LOCK, name, lease.forLock(name)));
         try {
             return Optional.of(calls.<Held>await(
                     operation,
                     () -> new LeaseRequest<>(leases, call, LockCalls.LockResponse::lease, hold, Lease::close)
-                            .start(send)));
+                            .startFor(name, cluster, lock.ttl(), calls::startBlocking)));
         } catch (NotAppliedException refused) {
             if (refused.code().equals("lock_held")) {
                 return Optional.empty();

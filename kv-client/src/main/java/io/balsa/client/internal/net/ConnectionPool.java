@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pool of connections to one endpoint. A bounded number of exchanges run at a time, each with exclusive use of a
  * connection until its response is complete. The others wait in a queue, which the caller must bound, and are skipped
- * if they are aborted. Except for {@link #enter}, {@link #abandon}, {@link #markOverdue} and {@link #connect}, all
+ * if they are aborted. Long polls are not counted, and never wait. Except for {@link #enter}, {@link #abandon}, {@link #markOverdue} and {@link #connect}, all
  * methods are confined to the event loop.
  */
 final class ConnectionPool {
@@ -60,8 +60,12 @@ final class ConnectionPool {
     /** Queues an exchange. Throws {@link RejectedExecutionException} if the event loop has shut down. */
     void enter(NettyExchange exchange) {
         loop.execute(() -> {
-            waiting.add(exchange);
-            serve();
+            if (exchange.isLongPoll) {
+                send(exchange);
+            } else {
+                waiting.add(exchange);
+                serve();
+            }
         });
     }
 
@@ -91,7 +95,9 @@ final class ConnectionPool {
             loop.execute(() -> {
                 Connection carrier = exchange.carrier;
                 if (carrier != null) {
-                    unresponsive(carrier.channel());
+                    if (!exchange.isLongPoll) {
+                        unresponsive(carrier.channel());
+                    }
                     then.accept(carrier);
                 }
             });
@@ -142,14 +148,18 @@ final class ConnectionPool {
                 continue;
             }
             busy.add(next);
-            Connection ready = newestIdle();
-            if (ready == null) {
-                next.connecting();
-                connector.connect(new Waiting(next));
-            } else if (!ready.send(next)) {
-                idle.addFirst(ready);
-                busy.remove(next);
-            }
+            send(next);
+        }
+    }
+
+    private void send(NettyExchange exchange) {
+        Connection ready = newestIdle();
+        if (ready == null) {
+            exchange.connecting();
+            connector.connect(new Waiting(exchange));
+        } else if (!ready.send(exchange)) {
+            idle.addFirst(ready);
+            busy.remove(exchange);
         }
     }
 

@@ -21,6 +21,14 @@ public interface HttpTransport extends AutoCloseable {
         return open(endpoint, request);
     }
 
+    /**
+     * Creates an exchange whose response waits for an event. It reuses idle connections, but does not count toward their
+     * limit. A follower forwards it to the leader.
+     */
+    default Exchange openLongPoll(Endpoint endpoint, Request request) {
+        return open(endpoint, request);
+    }
+
     /** Is told on the I/O thread what the headers of each response say about the server. */
     interface ResponseListener {
         /**

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NettyExchange implements HttpTransport.Exchange {
     final HttpTransport.Request request;
+    /** See {@link HttpTransport#openLongPoll}. */
+    final boolean isLongPoll;
+
     private final NettyTransport transport;
     private final ConnectionPool connections;
     private final CompletableFuture<HttpTransport.Reply> reply = new CompletableFuture<>();
@@ -26,7 +29,9 @@ final class NettyExchange implements HttpTransport.Exchange {
     private long sentAtNanos;
     private long advancedAtNanos;
 
-    NettyExchange(NettyTransport transport, ConnectionPool connections, HttpTransport.Request request) {
+    NettyExchange(
+            NettyTransport transport, ConnectionPool connections, HttpTransport.Request request, boolean isLongPoll) {
+        this.isLongPoll = isLongPoll;
         this.transport = transport;
         this.connections = connections;
         this.request = request;
@@ -95,7 +100,11 @@ final class NettyExchange implements HttpTransport.Exchange {
 
     @Override
     public void markOverdue() {
-        connections.markOverdue(this);
+        if (isLongPoll) {
+            abort(); // Its retry waits for the same event.
+        } else {
+            connections.markOverdue(this);
+        }
     }
 
     void complete(HttpTransport.Reply response) {

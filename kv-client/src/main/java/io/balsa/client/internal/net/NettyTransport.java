@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class NettyTransport implements HttpTransport {
 
     private static final int CLOSE_SECONDS_MAX = 5;
+    private static final Map<String, String> FORWARDED = Map.of(Connection.FORWARD, "true");
 
     private final Tls tls;
     private final Duration connectTimeout;
@@ -75,12 +76,17 @@ public final class NettyTransport implements HttpTransport {
 
     @Override
     public Exchange open(Endpoint endpoint, Request request) {
-        return new NettyExchange(this, main.connections(endpoint), request);
+        return new NettyExchange(this, main.connections(endpoint), request, false);
     }
 
     @Override
     public Exchange openUrgent(Endpoint endpoint, Request request) {
-        return new NettyExchange(this, urgent.connections(endpoint), request);
+        return new NettyExchange(this, urgent.connections(endpoint), request, false);
+    }
+
+    @Override
+    public Exchange openLongPoll(Endpoint endpoint, Request request) {
+        return new NettyExchange(this, main.connections(endpoint), request.with(FORWARDED), true);
     }
 
     @Override
@@ -90,8 +96,7 @@ public final class NettyTransport implements HttpTransport {
 
     @Override
     public Stream stream(Endpoint endpoint, Request request) {
-        NettyStream stream = new NettyStream(
-                request.with(Map.of(Connection.FORWARD, "true")), main.loop, main.connections(endpoint));
+        NettyStream stream = new NettyStream(request.with(FORWARDED), main.loop, main.connections(endpoint));
         stream.start();
         return stream;
     }

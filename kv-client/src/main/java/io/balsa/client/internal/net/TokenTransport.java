@@ -30,6 +30,11 @@ public final class TokenTransport implements HttpTransport {
     }
 
     @Override
+    public Exchange openLongPoll(Endpoint endpoint, Request request) {
+        return delegate.openLongPoll(endpoint, withToken(request));
+    }
+
+    @Override
     public Stream stream(Endpoint endpoint, Request request) {
         return delegate.stream(endpoint, withToken(request));
     }

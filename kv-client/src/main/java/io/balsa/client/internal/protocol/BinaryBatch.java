@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes operations on keys as a binary batch, copying each value once. Numbers are big-endian, and sizes are in bytes:
+ * Encodes operations as a binary batch, copying each value once. Numbers are big-endian, and sizes are in bytes:
  *
  * <pre>
  * batch      "#BB1" (4) | operation count (4) | operations
@@ -23,7 +23,14 @@ final class BinaryBatch {
     private static final byte IF_MATCH = 4;
     private static final byte IF_NONE_MATCH = 5;
     private static final byte IDEMPOTENCY_KEY = 6;
+    private static final byte TTL = 7;
+    private static final byte LEASE = 8;
+    private static final byte FENCE = 9;
     private static final byte WRITE_ID = 10;
+    private static final byte PREFIX = 11;
+    private static final byte NAME = 12;
+    private static final byte TXN = 13;
+    private static final byte QUEUE = 14;
 
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Field(byte tag, byte[] content) {}
@@ -53,18 +60,30 @@ final class BinaryBatch {
 
     private static List<Field> fields(BatchEntry entry) {
         List<Field> fields = new ArrayList<>(5);
-        fields.add(new Field(OP, JsonBytes.ascii(entry.op())));
-        fields.add(new Field(KEY, entry.key()));
+        BatchEntry.Op op = entry.op();
+        fields.add(new Field(OP, JsonBytes.ascii(op.text)));
+        if (entry.key() != null) {
+            fields.add(new Field(entry.isLock() ? NAME : op == BatchEntry.Op.APPEND ? PREFIX : KEY, entry.key()));
+        }
         if (entry.value() != null) {
-            fields.add(new Field(VALUE, entry.value()));
+            fields.add(new Field(op == BatchEntry.Op.TXN ? TXN : VALUE, entry.value()));
+        }
+        if (op == BatchEntry.Op.LOCK) {
+            fields.add(new Field(QUEUE, new byte[0]));
+        }
+        Lifetime lifetime = entry.lifetime();
+        if (lifetime != null) {
+            fields.add(
+                    lifetime.isDuration()
+                            ? new Field(TTL, JsonBytes.ascii(lifetime.value()))
+                            : new Field(LEASE, number(Long.parseLong(lifetime.value()))));
+        }
+        if (entry.fence() != null) {
+            fields.add(new Field(FENCE, JsonBytes.ascii(entry.fence().header())));
         }
         Precondition condition = entry.condition();
         if (condition.header() != null) {
-            byte[] revision = condition.modRevision() == 0
-                    ? new byte[0]
-                    : ByteBuffer.allocate(Long.BYTES)
-                            .putLong(condition.modRevision())
-                            .array();
+            byte[] revision = condition.modRevision() == 0 ? new byte[0] : number(condition.modRevision());
             fields.add(new Field(condition.header().equals("If-Match") ? IF_MATCH : IF_NONE_MATCH, revision));
         }
         if (entry.idempotencyKey() != null) {
@@ -74,5 +93,9 @@ final class BinaryBatch {
             fields.add(new Field(WRITE_ID, entry.writeId().get().toBytes()));
         }
         return fields;
+    }
+
+    private static byte[] number(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 }

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.protocol;
 
 import io.balsa.client.Lease;
+import io.balsa.client.internal.support.JsonBytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The TTL or lease of a written key.
  *
- * @param parameter the name of the query parameter: {@code ttl}, {@code lease} or {@code keepLease}
+ * @param parameter the name of the query parameter: {@code ttl}, {@code lease} or {@code keepLease}. An append in a
+ *     transaction also accepts {@code grant}
  * @param lease the lease if this client renews it, otherwise null
  */
 public record Lifetime(
@@ -24,6 +26,11 @@ public record Lifetime(
 
     public static Lifetime ttl(Duration ttl) {
         return new Lifetime("ttl", text(ttl), null);
+    }
+
+    /** Returns a new lease that the client will renew. Unlike a key's own TTL, it does not survive a restore. */
+    public static Lifetime granted(Duration ttl) {
+        return new Lifetime("grant", text(ttl), null);
     }
 
     public static Lifetime of(Lease lease) {
@@ -51,6 +58,16 @@ public record Lifetime(
         }
         long millis = ttl.plusNanos(999_999).toMillis();
         return millis % 1_000 == 0 || millis > NUMBER_MAX ? (millis + 999) / 1_000 + "s" : millis + "ms";
+    }
+
+    boolean isDuration() {
+        return parameter.equals("ttl") || parameter.equals("grant");
+    }
+
+    /** Appends this as a further field of a JSON object. */
+    void writeTo(JsonBytes json) {
+        String quote = isDuration() ? "\"" : "";
+        json.raw(",\"").raw(parameter).raw("\":").raw(quote).raw(value).raw(quote);
     }
 
     /** Returns the leases that must be alive for the write to be sent. */

@@ -62,7 +62,7 @@ public record Operation<T>(
     }
 
     public boolean grantsLease() {
-        return !reads && (verb.equals("lease") || verb.equals("lock"));
+        return !reads && (verb.equals("lease") || verb.equals("lock") || verb.equals("permit"));
     }
 
     /** Creates a read that is never batched. */
@@ -101,7 +101,12 @@ public record Operation<T>(
 
     /** Returns a copy that is never batched. */
     public Operation<T> alone() {
-        return new Operation<>(verb, key, reads, acceptsNotFound, request, null, decoder, headers);
+        return batchedAs(null);
+    }
+
+    /** Returns a copy that can travel in a batch as {@code entry}, unless that is null. */
+    public Operation<T> batchedAs(@Nullable BatchEntry entry) {
+        return new Operation<>(verb, key, reads, acceptsNotFound, request, entry, decoder, headers);
     }
 
     /** Returns whether an error response is a valid result, namely a missing key for a read. */

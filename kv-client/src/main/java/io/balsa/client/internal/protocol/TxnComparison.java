@@ -2,37 +2,46 @@ package io.balsa.client.internal.protocol;
 
 import io.balsa.client.Key;
 import io.balsa.client.internal.support.JsonBytes;
+import io.balsa.client.internal.support.Utf8;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A condition of a transaction, and its JSON form. Immutable. */
 public final class TxnComparison {
-    private final Key key;
-    private final String field;
-    /** The operand of the comparison as JSON, or null if the operand is {@link #bytes}. */
-    private final @Nullable String json;
+    /** What the condition names, as its field in JSON. */
+    private enum Subject {
+        KEY("{\"key\":"),
+        PREFIX("{\"prefix\":"),
+        LOCK("{\"lock\":");
 
-    private final byte[] bytes;
+        final String start;
 
-    private final String relation;
-    private final boolean isPrefix;
-
-    private TxnComparison(Key key, String field, @Nullable String json, byte[] bytes) {
-        this(key, field, json, bytes, "=", false);
+        Subject(String start) {
+            this.start = start;
+        }
     }
 
+    private final Subject subject;
+    private final Key key;
+    private final String field;
+    /** The operand of {@link #field} as JSON, or null if only {@link #value} is compared. */
+    private final @Nullable String json;
+
+    private final byte @Nullable [] value;
+    private final String relation;
+
     private TxnComparison(
-            Key key, String field, @Nullable String json, byte[] bytes, String relation, boolean isPrefix) {
-        this.relation = relation;
-        this.isPrefix = isPrefix;
+            Subject subject, Key key, String field, @Nullable String json, byte @Nullable [] value, String relation) {
+        this.subject = subject;
         this.key = Objects.requireNonNull(key, "key is null");
         this.field = field;
         this.json = json;
-        this.bytes = bytes;
+        this.value = value;
+        this.relation = relation;
     }
 
     public static TxnComparison exists(Key key, boolean does) {
-        return new TxnComparison(key, "exists", String.valueOf(does), new byte[0]);
+        return new TxnComparison(Subject.KEY, key, "exists", String.valueOf(does), null, "=");
     }
 
     public static TxnComparison number(Key key, String field, long number) {
@@ -40,34 +49,61 @@ public final class TxnComparison {
             throw new IllegalArgumentException(
                     "a " + field + " must not be negative (use 0 for a missing key); got " + number);
         }
-        return new TxnComparison(key, field, String.valueOf(number), new byte[0]);
+        return new TxnComparison(Subject.KEY, key, field, String.valueOf(number), null, "=");
     }
 
     public static TxnComparison value(Key key, byte[] value) {
-        return new TxnComparison(key, "value", null, value);
+        return new TxnComparison(Subject.KEY, key, "value", null, value, "=");
+    }
+
+    public static TxnComparison count(String prefix, long count) {
+        if (count < 0) {
+            throw new IllegalArgumentException("a count must not be negative; got " + count);
+        }
+        return new TxnComparison(Subject.PREFIX, Key.of(prefix), "count", String.valueOf(count), null, "=");
+    }
+
+    /** Tests whether a lock is held with this fencing token, or is free if that is 0. */
+    public static TxnComparison holder(String lock, long fence) {
+        return new TxnComparison(Subject.LOCK, Key.of(lock), "fence", String.valueOf(fence), null, "=");
+    }
+
+    /** Tests whether a lock's queue has only this value, up to the entry {@code last}, or to its end if that is 0. */
+    public static TxnComparison queueValues(String lock, long last, String value) {
+        return new TxnComparison(
+                Subject.LOCK, Key.of(lock), "fence", String.valueOf(last), Utf8.encode(value, "value"), "=");
     }
 
     public TxnComparison comparing(String newRelation) {
-        if (field.equals("exists")) {
-            throw new IllegalStateException("present and absent cannot be combined with a comparison");
+        if (field.equals("exists") || subject == Subject.LOCK) {
+            throw new IllegalStateException((subject == Subject.LOCK ? "held and free" : "present and absent")
+                    + " cannot be combined with a comparison");
         }
-        return new TxnComparison(key, field, json, bytes, newRelation, isPrefix);
+        return new TxnComparison(subject, key, field, json, value, newRelation);
     }
 
     public TxnComparison forPrefix() {
+        if (subject == Subject.LOCK) {
+            throw new IllegalStateException("a condition on a lock cannot apply to a prefix");
+        }
         if (key.text() == null) {
             throw new IllegalStateException("a prefix in a transaction must be valid UTF-8; got " + key);
         }
-        return new TxnComparison(key, field, json, bytes, relation, true);
+        return new TxnComparison(Subject.PREFIX, key, field, json, value, relation);
+    }
+
+    boolean readsPrefix() {
+        return subject == Subject.PREFIX;
     }
 
     void writeTo(JsonBytes out) {
-        out.raw(isPrefix ? "{\"prefix\":" : "{\"key\":");
+        out.raw(subject.start);
         out.key(key.bytes());
-        if (json == null) {
-            out.value(bytes);
-        } else {
+        if (json != null) {
             out.raw(",\"").raw(field).raw("\":").raw(json);
+        }
+        if (value != null) {
+            out.value(value);
         }
         if (!relation.equals("=")) {
             out.raw(",\"compare\":\"").raw(relation).raw("\"");
@@ -77,6 +113,6 @@ public final class TxnComparison {
 
     @Override
     public String toString() {
-        return field + " of " + key + (isPrefix ? "*" : "") + (json == null ? "" : " " + relation + " " + json);
+        return field + " of " + key + (readsPrefix() ? "*" : "") + (json == null ? "" : " " + relation + " " + json);
     }
 }

@@ -7,6 +7,17 @@ import java.util.List;
 public record TxnRequest(List<TxnComparison> conditions, List<TxnStep> then, List<TxnStep> otherwise) {
     private static final int BYTES_EXPECTED = 512;
 
+    /** The servers give transactions with more entries a lower priority. */
+    private static final int SMALL_ENTRIES_MAX = 8;
+
+    /** Returns whether this writes a few single keys and reads no values, so that it would not delay a batch. */
+    public boolean isSmall() {
+        return conditions.size() + Math.max(then.size(), otherwise.size()) <= SMALL_ENTRIES_MAX
+                && conditions.stream().noneMatch(TxnComparison::readsPrefix)
+                && then.stream().allMatch(TxnStep::writesOneKey)
+                && otherwise.stream().allMatch(TxnStep::writesOneKey);
+    }
+
     public byte[] body() {
         JsonBytes json = new JsonBytes(BYTES_EXPECTED);
         json.raw("{\"if\":[");

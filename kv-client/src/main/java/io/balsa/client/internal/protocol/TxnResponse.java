@@ -1,5 +1,6 @@
 package io.balsa.client.internal.protocol;
 
+import io.balsa.client.AppendResult;
 import io.balsa.client.KeyValue;
 import io.balsa.client.PutResult;
 import io.balsa.client.TxnList;
@@ -80,6 +81,10 @@ public final class TxnResponse implements Responses.FieldReader {
             return json.currentToken() == JsonToken.VALUE_NULL
                     ? Optional.empty()
                     : Optional.of(Responses.keyValue(json));
+        }
+        if (operation.kind == TxnStep.Kind.APPEND) {
+            KeyValue created = Responses.keyValue(json);
+            return new AppendResult(created.key(), created.modRevision());
         }
         NumberFields numbers = new NumberFields();
         if (operation.kind == TxnStep.Kind.LIST) {

@@ -1,5 +1,6 @@
 package io.balsa.client.internal.protocol;
 
+import io.balsa.client.AppendResult;
 import io.balsa.client.Key;
 import io.balsa.client.Lease;
 import io.balsa.client.PutResult;
@@ -18,6 +19,7 @@ public final class TxnStep {
         DELETE("delete", Boolean.class),
         GET("get", Optional.class),
         INCREMENT("incr", Long.class),
+        APPEND("append", AppendResult.class),
         LIST("list", TxnList.class),
         DELETE_PREFIX("delete", Long.class);
 
@@ -35,7 +37,7 @@ public final class TxnStep {
     private final byte @Nullable [] value;
     /** The amount of an increment, or the limit of a list. */
     private final long by;
-    /** The lease of a put, or null if the key does not expire. */
+    /** The lease of a put or an append, or null if the key does not expire. */
     private final @Nullable Lifetime lifetime;
 
     private TxnStep(Kind kind, Key key, byte @Nullable [] value, long by, @Nullable Lifetime lifetime) {
@@ -48,6 +50,10 @@ public final class TxnStep {
 
     public static TxnStep put(Key key, byte[] value, @Nullable Lifetime lifetime) {
         return new TxnStep(Kind.PUT, key, value, 0, lifetime);
+    }
+
+    public static TxnStep append(Key prefix, byte[] value, @Nullable Lifetime lifetime) {
+        return new TxnStep(Kind.APPEND, prefix, value, 0, lifetime);
     }
 
     public static TxnStep increment(Key key, long by) {
@@ -70,16 +76,24 @@ public final class TxnStep {
         return lifetime == null ? List.of() : lifetime.leases();
     }
 
+    /** Returns whether this writes one key without reading its value. */
+    boolean writesOneKey() {
+        return kind != Kind.GET && kind != Kind.LIST && kind != Kind.DELETE_PREFIX && !Lifetime.KEPT.equals(lifetime);
+    }
+
     void writeTo(JsonBytes out) {
         out.raw("{\"")
                 .raw(kind.field)
-                .raw(kind == Kind.LIST || kind == Kind.DELETE_PREFIX ? "\":{\"prefix\":" : "\":{\"key\":");
+                .raw(
+                        kind == Kind.LIST || kind == Kind.DELETE_PREFIX || kind == Kind.APPEND
+                                ? "\":{\"prefix\":"
+                                : "\":{\"key\":");
         out.key(key.bytes());
         if (value != null) {
             out.value(value);
         }
         if (lifetime != null) {
-            out.raw(",\"").raw(lifetime.parameter()).raw("\":").raw(lifetime.value());
+            lifetime.writeTo(out);
         }
         if (kind == Kind.INCREMENT) {
             out.raw(",\"by\":").raw(String.valueOf(by));

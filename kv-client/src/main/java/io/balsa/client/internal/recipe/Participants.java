@@ -7,6 +7,8 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Page;
 import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.protocol.TxnComparison;
+import io.balsa.client.internal.protocol.TxnStep;
 import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.TxnCalls;
 import io.balsa.client.internal.support.OneLine;
@@ -54,7 +56,28 @@ public record Participants(String recipe, String prefix, int count, String unit)
      * continues with "0". Requiring that digit excludes most other keys under the same prefix.
      */
     private ListQuery query() {
-        return ListQuery.prefix(prefix + "0");
+        return ListQuery.prefix(keyPrefix());
+    }
+
+    private String keyPrefix() {
+        return prefix + "0";
+    }
+
+    /** Returns the condition that there are fewer than {@code count} participants. It may also count the keys of other names. */
+    TxnComparison areIncomplete() {
+        return TxnComparison.count(keyPrefix(), count).comparing("<");
+    }
+
+    /** Returns the operation that lists the first key, for {@link #checkFirst}. */
+    TxnStep listFirst() {
+        return TxnStep.list(Key.of(keyPrefix()), 1);
+    }
+
+    /** Like {@link #checkCount}, but lists the participants unless the first key is one that agrees. */
+    void checkFirst(Waiter waiter, List<KeyValue> first) {
+        if (!first.isEmpty() && !(isParticipant(first.get(0)) && agrees(first.get(0)))) {
+            checkCount(list(waiter));
+        }
     }
 
     private Page page(Waiter waiter, ListQuery query) {

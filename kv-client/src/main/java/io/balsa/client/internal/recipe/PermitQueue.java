@@ -4,12 +4,10 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
 import io.balsa.client.Holder;
 import io.balsa.client.Key;
-import io.balsa.client.Lease;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.FailureCodes;
-import io.balsa.client.internal.call.LeaseView;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.support.TimeLimit;
@@ -20,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps by which a semaphore or a read-write lock grants permits in order. A caller queues for {@code lock}, and
- * holds it only until it has stored its permit as a key with a separate lease.
+ * The steps by which a semaphore or a read-write lock grants permits in order. A permit is a key with its own lease.
+ * A caller whose {@link PermitAttempt} fails queues for {@code lock}, and stays in that queue only until it has its permit.
  */
 record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
     private static final Duration POLL_MIN = Duration.ofMillis(250);
@@ -36,7 +34,6 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
     /** Repeats the pass until it succeeds. A caller that loses its queue entry or lease rejoins the queue. */
     <T> T acquire(Duration wait, Pass<T> pass) {
         try (Waiter waiter = new Waiter(parts, permits.recipe(), wait)) {
-            waiter.get(parts.leases().releases().pending(lock.name()));
             while (true) {
                 try {
                     T acquired = pass.run(waiter);
@@ -51,6 +48,11 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
                 waiter.checkMayRejoin();
             }
         }
+    }
+
+    /** Waits for this client's earlier releases, which could make the permit or the lock seem taken. */
+    void awaitOwnReleases(Waiter waiter) {
+        waiter.get(parts.leases().releases().pending(lock.name()));
     }
 
     /**
@@ -84,21 +86,18 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
         return waiter.get(queued);
     }
 
-    /** Grants the lease for a permit. The caller must close it, unless {@link #take} returns a permit. */
-    RenewingLease lease(Waiter waiter) {
-        return waiter.lease(lock.ttl()).forLock(lock.name());
-    }
-
     Optional<Holder> head(Waiter waiter) {
         return waiter.holder(lock.name());
     }
 
     /**
-     * Stores a permit, or returns null if its lease was lost. The write is fenced, so it cannot take effect after the
-     * next caller has reached the head. If its outcome is unknown, revoking the lease removes or prevents the key.
+     * Takes a permit that is known to be free, where a {@link PermitAttempt} cannot. Returns null if its lease was lost. The
+     * write is fenced, so it cannot take effect after the next caller has reached the head. If its outcome is unknown,
+     * revoking the lease removes or prevents the key.
      */
     @Nullable
-    Permit take(Waiter waiter, Held first, RenewingLease lease) {
+    Permit take(Waiter waiter, Held first) {
+        RenewingLease lease = waiter.lease(lock.ttl()).forLock(lock.name());
         Permit permit = null;
         try {
             Key key = permits.add(
@@ -111,6 +110,4 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
             }
         }
     }
-
-    private record HeldPermit(Key key, Lease lease) implements Permit, LeaseView {}
 }

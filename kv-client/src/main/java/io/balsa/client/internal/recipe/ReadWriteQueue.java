@@ -7,8 +7,8 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Futures;
-import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.protocol.TxnComparison;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
@@ -58,38 +58,48 @@ public final class ReadWriteQueue {
     }
 
     private @Nullable Permit queueToRead(Waiter waiter) {
-        // Granted in advance, because readers pass the head of the queue one at a time.
-        RenewingLease lease = queue.lease(waiter);
-        try {
-            return queueToRead(waiter, lease);
-        } catch (RuntimeException | Error failure) {
-            lease.close();
-            throw failure;
+        PermitAttempt direct = readIfNoWriterBefore(0);
+        Permit permit = direct.run(waiter);
+        if (permit != null) {
+            return permit;
         }
-    }
-
-    private @Nullable Permit queueToRead(Waiter waiter, RenewingLease lease) {
-        CompletableFuture<Held> queued = parts.locks().acquire(queueLock.withValue(READER), TimeLimit.FOREVER);
+        if (waiter.limit().isExpired()) {
+            queue.awaitOwnReleases(waiter);
+        }
+        LockSpec entry = queueLock.withValue(READER);
+        CompletableFuture<Held> queued =
+                parts.locks().acquireBlocking(direct.isSupported() ? entry.shared() : entry, TimeLimit.FOREVER);
         try {
             Held first = queue.awaitHead(waiter, queued, head -> {
                 if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
                     throw timedOut(waiter, "a writer holds it or is waiting for it");
                 }
             });
-            return queue.take(waiter, first, lease);
+            return direct.isSupported() ? readIfNoWriterBefore(first.fence()).run(waiter) : queue.take(waiter, first);
         } finally {
             Futures.discard(queued);
         }
     }
 
+    /**
+     * Returns the attempt of the reader with this queue entry, or without one if it is 0. A writer that comes later
+     * reaches the head after the permit exists, and so waits for it.
+     */
+    private PermitAttempt readIfNoWriterBefore(long entry) {
+        return PermitAttempt.unlimited(queue, TxnComparison.queueValues(queueLock.name(), entry, READER));
+    }
+
     private @Nullable Held queueToWrite(Waiter waiter) {
+        queue.awaitOwnReleases(waiter);
         Held first = waiter.get(parts.locks()
-                .acquire(queueLock.withValue(WRITER), waiter.limit().left()));
+                .acquireBlocking(queueLock.withValue(WRITER), waiter.limit().left()));
         boolean isAcquired = false;
         try {
             waiter.wakeOn(first.lost());
-            while (first.isAlive() && readers.areComplete(waiter)) {
-                if (!waiter.awaitChange(readers.prefix(), first)) {
+            for (long revision = waiter.revision();
+                    first.isAlive() && readers.areComplete(waiter);
+                    revision = waiter.revision()) {
+                if (!waiter.awaitChangeAfter(revision, readers.prefix(), first)) {
                     throw timedOut(waiter, "readers hold it");
                 }
             }

@@ -7,6 +7,7 @@ import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.protocol.TxnComparison;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
@@ -43,13 +44,18 @@ public final class SemaphoreQueue {
     }
 
     /**
-     * Joins the queue and returns a permit once one is free. Returns null if a lease was lost; the caller must rejoin.
+     * Returns a permit once one is free, and joins the queue unless that is so at once. Returns null if a lease was lost; the caller must rejoin.
      */
     private @Nullable Permit queueOnce(Waiter waiter) {
-        if (permits.areComplete(waiter) && waiter.limit().isExpired()) {
+        queue.awaitOwnReleases(waiter);
+        Permit free = takeIfHolderIs(0, waiter);
+        if (free != null) {
+            return free;
+        }
+        if (waiter.limit().isExpired() && permits.areComplete(waiter)) {
             throw exhausted(waiter);
         }
-        CompletableFuture<Held> queued = parts.locks().acquire(queueLock, TimeLimit.FOREVER);
+        CompletableFuture<Held> queued = parts.locks().acquireBlocking(queueLock, TimeLimit.FOREVER);
         try {
             Held first = queue.awaitHead(waiter, queued, head -> {
                 if (permits.areComplete(waiter)) {
@@ -58,10 +64,15 @@ public final class SemaphoreQueue {
             });
             waiter.wakeOn(first.lost());
             while (first.isAlive()) {
-                if (!permits.areComplete(waiter)) {
-                    return queue.take(waiter, first, queue.lease(waiter));
+                Permit permit = takeIfHolderIs(first.fence(), waiter);
+                if (permit != null) {
+                    return permit;
                 }
-                if (!waiter.awaitChange(permits.prefix(), first)) {
+                long revision = waiter.revision();
+                if (!permits.areComplete(waiter)) {
+                    return queue.take(waiter, first);
+                }
+                if (!waiter.awaitChangeAfter(revision, permits.prefix(), first)) {
                     throw exhausted(waiter);
                 }
             }
@@ -69,6 +80,12 @@ public final class SemaphoreQueue {
         } finally {
             Futures.discard(queued);
         }
+    }
+
+    /** Takes a free permit if the queue's head has this fencing token, or if the queue is empty and it is 0. */
+    private @Nullable Permit takeIfHolderIs(long fence, Waiter waiter) {
+        return PermitAttempt.limited(queue, TxnComparison.holder(queueLock.name(), fence))
+                .run(waiter);
     }
 
     private NotAppliedException exhausted(Waiter waiter) {

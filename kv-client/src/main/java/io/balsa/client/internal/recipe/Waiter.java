@@ -18,6 +18,7 @@ import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.Locks;
+import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.routing.Cluster;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 public final class Waiter implements AutoCloseable {
     /** The interval at which conditions are rechecked, in case an internal error has dropped a wake-up. */
     private static final Duration RECHECK = Duration.ofSeconds(1);
+
+    /** How long a wait for a change uses a long poll, before it opens a watch. */
+    private static final Duration POLL = Duration.ofSeconds(1);
 
     private final ClientParts parts;
     private final Calls calls;
@@ -210,6 +214,33 @@ public final class Waiter implements AutoCloseable {
             throw calls.exceptions().inCallersThread(denied);
         }
         return inTime;
+    }
+
+    /** Returns a revision that is no newer than what the next linearizable read will show. */
+    long revision() {
+        return calls.defaults().newestRevision().getAsLong();
+    }
+
+    /**
+     * Like {@link #awaitChange}, but first tries a long poll, which needs no new connection.
+     *
+     * @param revision the {@link #revision} from before the keys were last read
+     */
+    boolean awaitChangeAfter(long revision, String prefix, Lease entry) {
+        if (watch == null && !limit.isExpired()) {
+            CompletableFuture<Boolean> poll = calls.startLongPoll(
+                    KeyCalls.awaitChange(prefix, revision, TimeLimit.min(POLL, limit.left()), calls.defaults()));
+            try {
+                wakeOn(poll);
+                await(() -> poll.isDone() || !entry.isAlive(), limit.left());
+            } finally {
+                poll.cancel(false);
+            }
+            if (!entry.isAlive() || (!poll.isCompletedExceptionally() && poll.join())) {
+                return true;
+            }
+        }
+        return awaitChange(prefix, entry);
     }
 
     /** Throws if the caller has timed out or was stopped, and so must not rejoin after losing its lease. */

@@ -104,11 +104,11 @@ public final class AccessCalls {
     public static Call<Boolean> delete(String what, String parent, String name, CallOptions options) {
         String path = path(what, parent, name);
         Operation.Decoder<Boolean> decoder = reply -> Responses.deleted(reply) > 0;
-        return change("delete " + what, name, "DELETE", path, UnbatchedCalls.NO_BODY, options, decoder);
+        return change("delete " + what, name, "DELETE", path, Requests.NO_BODY, options, decoder);
     }
 
     private static <T> Call<List<T>> list(String verb, String path, JsonFields.Decoder<T> item, CallOptions options) {
-        return UnbatchedCalls.read(
+        return Requests.read(
                 verb, null, RequestTarget.path(path), reply -> AccessResponses.items(reply, item), options);
     }
 
@@ -121,7 +121,7 @@ public final class AccessCalls {
             CallOptions options,
             Operation.Decoder<T> decoder) {
         Key key = name == null ? null : Key.of(name);
-        return UnbatchedCalls.write(
+        return Requests.write(
                 verb, key, method, RequestTarget.path(path), body, decoder, options.withoutIdempotencyKey());
     }
 

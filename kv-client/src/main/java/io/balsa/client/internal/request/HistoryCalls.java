@@ -30,19 +30,18 @@ public final class HistoryCalls {
     }
 
     public static Call<HistoryStatus> status(CallOptions options) {
-        return UnbatchedCalls.read(
-                "history status", null, RequestTarget.path(HISTORY), HistoryResponses::status, options);
+        return Requests.read("history status", null, RequestTarget.path(HISTORY), HistoryResponses::status, options);
     }
 
     public static Call<VersionPage> versions(Key key, int pageSize, @Nullable String cursor, CallOptions options) {
         RequestTarget target = versionsTarget(key, pageSize, cursor);
-        return UnbatchedCalls.read("versions", key, target, HistoryResponses::versions, options);
+        return Requests.read("versions", key, target, HistoryResponses::versions, options);
     }
 
     public static Call<TimedVersionPage> timedVersions(
             Key key, int pageSize, @Nullable String cursor, CallOptions options) {
         RequestTarget target = versionsTarget(key, pageSize, cursor);
-        return UnbatchedCalls.read("versions", key, target, HistoryResponses::timedVersions, options);
+        return Requests.read("versions", key, target, HistoryResponses::timedVersions, options);
     }
 
     private static RequestTarget versionsTarget(Key key, int pageSize, @Nullable String cursor) {
@@ -57,12 +56,12 @@ public final class HistoryCalls {
 
     public static Call<Long> revisionAt(Instant time, CallOptions options) {
         RequestTarget target = RequestTarget.path(LOOKUP).with("time", Objects.requireNonNull(time, "time is null"));
-        return UnbatchedCalls.read("revision at " + time, null, target, HistoryResponses::revision, options);
+        return Requests.read("revision at " + time, null, target, HistoryResponses::revision, options);
     }
 
     public static Call<Optional<Instant>> timeOf(long revision, CallOptions options) {
         RequestTarget target = RequestTarget.path(LOOKUP).with("revision", checked(revision));
-        return UnbatchedCalls.read("time of a revision", null, target, HistoryResponses::time, options);
+        return Requests.read("time of a revision", null, target, HistoryResponses::time, options);
     }
 
     public static Call<HistoryStatus> enable(@Nullable Long maxBytes, @Nullable Duration maxAge, CallOptions options) {
@@ -91,7 +90,7 @@ public final class HistoryCalls {
 
     private static Call<HistoryStatus> write(String verb, String method, String path, String body, CallOptions given) {
         CallOptions options = given.withoutIdempotencyKey();
-        return UnbatchedCalls.write(
+        return Requests.write(
                 verb, null, method, RequestTarget.path(path), JsonBytes.ascii(body), HistoryResponses::status, options);
     }
 }

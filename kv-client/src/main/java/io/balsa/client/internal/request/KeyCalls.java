@@ -1,5 +1,6 @@
 package io.balsa.client.internal.request;
 
+import io.balsa.client.Consistency;
 import io.balsa.client.Key;
 import io.balsa.client.KeyCount;
 import io.balsa.client.KeyValue;
@@ -10,6 +11,7 @@ import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.BatchEntry;
+import io.balsa.client.internal.protocol.JsonFields;
 import io.balsa.client.internal.protocol.KeyPage;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.NumberFields;
@@ -19,6 +21,7 @@ import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.Responses;
 import io.balsa.client.internal.support.Utf8;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -65,7 +68,7 @@ public final class KeyCalls {
             Operation.Decoder<Optional<KeyValue>> decoder,
             CallOptions options) {
         BatchEntry.Queue queue = BatchEntry.Queue.ofReads(options.consistency());
-        BatchEntry entry = batchEntry(queue, "get", key, null, condition, options);
+        BatchEntry entry = batchEntry(queue, BatchEntry.Op.GET, key, null, condition, null, options);
         Supplier<HttpTransport.Request> request = () -> {
             String target = options.withTimeout(RequestTarget.key(key).with(options.consistency()));
             return new HttpTransport.Request("GET", target, condition.headers(null), HttpTransport.Request.NO_BODY);
@@ -83,8 +86,11 @@ public final class KeyCalls {
                 verb,
                 key,
                 () -> request("PUT", RequestTarget.key(key).with(lifetime), body, condition, options),
-                // Batches do not support leases or TTLs.
-                lifetime == null ? batchEntry(BatchEntry.Queue.WRITES, "put", key, body, condition, options) : null,
+                // A put that keeps its lease reads the key, which takes longer.
+                Lifetime.KEPT.equals(lifetime)
+                        ? null
+                        : batchEntry(
+                                BatchEntry.Queue.WRITES, BatchEntry.Op.PUT, key, body, condition, lifetime, options),
                 Responses::put,
                 options);
     }
@@ -94,7 +100,7 @@ public final class KeyCalls {
                 verb,
                 Objects.requireNonNull(key, "key is null"),
                 () -> request("DELETE", RequestTarget.key(key), NO_BYTES, condition, options),
-                batchEntry(BatchEntry.Queue.WRITES, "delete", key, null, condition, options),
+                batchEntry(BatchEntry.Queue.WRITES, BatchEntry.Op.DELETE, key, null, condition, null, options),
                 reply -> Responses.deleted(reply) > 0,
                 options);
     }
@@ -112,19 +118,35 @@ public final class KeyCalls {
 
     /** Builds the call for one page at {@code revision}, or of the current state if that is null. */
     public static Call<Page> page(ListQuery query, @Nullable Long revision, CallOptions options) {
-        return UnbatchedCalls.read("list", null, pageTarget(query, revision), Responses::page, options);
+        return Requests.read("list", null, pageTarget(query, revision), Responses::page, options);
     }
 
     /** Builds the call for one page of the current state, whose result includes its revision. */
     static Call<KeyPage> keyPage(ListQuery query, CallOptions options) {
-        Call<KeyPage> call = UnbatchedCalls.read("list", null, pageTarget(query, null), KeyPage::read, options);
+        Call<KeyPage> call = Requests.read("list", null, pageTarget(query, null), KeyPage::read, options);
         return call.with(call.operation().with(KeyPage.ACCEPT));
     }
 
     /** Builds the call for one page of the keys that were written or deleted after a revision. */
     static Call<KeyPage> changes(ListQuery query, long since, CallOptions options) {
         RequestTarget target = pageTarget(query, null).with("since", since);
-        return UnbatchedCalls.read("list", null, target, KeyPage::readChanges, options);
+        return Requests.read("list", null, target, KeyPage::readChanges, options);
+    }
+
+    /** Builds a long poll, whose result is whether a key with the prefix has changed after {@code revision}. */
+    public static Call<Boolean> awaitChange(String prefix, long revision, Duration wait, CallOptions given) {
+        RequestTarget target = RequestTarget.path("/v1/watch")
+                .with("prefix", Key.of(prefix))
+                .with("from", revision + 1)
+                .with("wait", Math.max(1, wait.toMillis()) + "ms");
+        Operation.Decoder<Boolean> decoder = reply -> !JsonFields.of(reply)
+                .require("events")
+                .objects("events", event -> event)
+                .isEmpty();
+        // The leader learns of a change first. One attempt may use half of the deadline.
+        CallOptions options = given.withConsistency(Consistency.LEASE)
+                .withDeadline(wait.plusSeconds(1).multipliedBy(2));
+        return new Call<>(Operation.read("watch", Key.of(prefix), target, decoder), options);
     }
 
     private static RequestTarget pageTarget(ListQuery query, @Nullable Long revision) {
@@ -150,8 +172,7 @@ public final class KeyCalls {
 
     /** Builds the call for a count at {@code revision}, or of the current state if that is null. */
     public static Call<KeyCount> count(ListQuery query, @Nullable Long revision, CallOptions options) {
-        return UnbatchedCalls.read(
-                "count", null, range(query, revision).flag("count", true), Responses::count, options);
+        return Requests.read("count", null, range(query, revision).flag("count", true), Responses::count, options);
     }
 
     /** A count, and the revision that it shows. */
@@ -160,7 +181,7 @@ public final class KeyCalls {
     static Call<Counted> counted(ListQuery query, CallOptions options) {
         Operation.Decoder<Counted> decoder = reply ->
                 new Counted(Responses.count(reply), NumberFields.of(reply).need("revision"));
-        return UnbatchedCalls.read("list", null, range(query, null).flag("count", true), decoder, options);
+        return Requests.read("list", null, range(query, null).flag("count", true), decoder, options);
     }
 
     private static RequestTarget range(ListQuery query, @Nullable Long revision) {
@@ -179,8 +200,7 @@ public final class KeyCalls {
             @Nullable BatchEntry batchEntry,
             Operation.Decoder<T> decoder,
             CallOptions options) {
-        BatchEntry entry = options.fence() == null ? batchEntry : null; // Batches do not support fencing.
-        return new Call<>(new Operation<>(verb, key, false, false, request, entry, decoder), options)
+        return new Call<>(new Operation<>(verb, key, false, false, request, batchEntry, decoder), options)
                 .usingSession(options.allowsSession())
                 .requiring(options.requiredLeases());
     }
@@ -191,16 +211,15 @@ public final class KeyCalls {
     }
 
     /** Returns the operation as a batch entry, or null if the key is not UTF-8, which batches require. */
-    private static @Nullable BatchEntry batchEntry(
+    static @Nullable BatchEntry batchEntry(
             BatchEntry.Queue queue,
-            String op,
+            BatchEntry.Op op,
             Key key,
             byte @Nullable [] value,
             Precondition condition,
+            @Nullable Lifetime lifetime,
             CallOptions options) {
         byte[] bytes = key.bytes();
-        return Utf8.isValid(bytes)
-                ? new BatchEntry(queue, op, bytes, value, condition, options.idempotencyKey(), null, options.deadline())
-                : null;
+        return Utf8.isValid(bytes) ? options.batchEntry(queue, op, bytes, value, condition, lifetime) : null;
     }
 }

@@ -12,8 +12,10 @@ import io.balsa.client.internal.protocol.JsonFields;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.NumberFields;
 import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.protocol.Responses;
+import io.balsa.client.internal.support.TimeLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -45,9 +47,16 @@ public final class LeaseCalls {
     public static Call<Granted> grant(Duration ttl, CallOptions given) {
         byte[] body = ("{\"ttl\":\"" + Lifetime.text(ttl) + "\"}").getBytes(StandardCharsets.US_ASCII);
         Duration inTime = ttl.dividedBy(2);
-        CallOptions options = given.deadline().compareTo(inTime) > 0 ? given.withDeadline(inTime) : given;
-        return UnbatchedCalls.write(
-                "lease", null, "POST", RequestTarget.path(LEASES), body, Granted::read, options.withIdempotencyKey());
+        CallOptions options =
+                given.withDeadline(TimeLimit.min(given.deadline(), inTime)).withIdempotencyKey();
+        return Requests.write("lease", null, "POST", RequestTarget.path(LEASES), body, Granted::read, options)
+                .batchedAs(options.batchEntry(
+                        BatchEntry.Queue.ACQUISITIONS,
+                        BatchEntry.Op.GRANT,
+                        null,
+                        null,
+                        Precondition.NONE,
+                        Lifetime.ttl(ttl)));
     }
 
     /** Builds a lease renewal. It is idempotent and therefore retried like a read, and it is sent to the leader. */
@@ -65,13 +74,19 @@ public final class LeaseCalls {
     public static Call<Long> revoke(long lease, CallOptions given) {
         CallOptions options = given.withIdempotencyKey();
         RequestTarget target = target(lease, "");
-        return UnbatchedCalls.write(
-                "endLease", name(lease), "DELETE", target, UnbatchedCalls.NO_BODY, Responses::deleted, options);
+        return Requests.write("endLease", name(lease), "DELETE", target, Requests.NO_BODY, Responses::deleted, options)
+                .batchedAs(options.batchEntry(
+                        BatchEntry.Queue.RELEASES,
+                        BatchEntry.Op.REVOKE,
+                        null,
+                        null,
+                        Precondition.NONE,
+                        Lifetime.of(lease)));
     }
 
     public static Call<LeaseInfo> info(long lease, CallOptions options) {
         RequestTarget target = target(lease, "");
-        return UnbatchedCalls.read("leaseInfo", name(lease), target, reply -> info(JsonFields.of(reply)), options);
+        return Requests.read("leaseInfo", name(lease), target, reply -> info(JsonFields.of(reply)), options);
     }
 
     private static LeaseInfo info(JsonFields lease) throws IOException {
@@ -85,7 +100,7 @@ public final class LeaseCalls {
     public static Call<LeasePage> list(@Nullable String cursor, CallOptions options) {
         RequestTarget target =
                 RequestTarget.path(LEASES).with("limit", PAGE_ITEMS).with("cursor", cursor);
-        return UnbatchedCalls.read("listLeases", null, target, LeaseCalls::page, options);
+        return Requests.read("listLeases", null, target, LeaseCalls::page, options);
     }
 
     private static LeasePage page(HttpTransport.Reply reply) throws IOException {

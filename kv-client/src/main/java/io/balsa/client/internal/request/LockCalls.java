@@ -8,11 +8,13 @@ import io.balsa.client.LockPage;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.JsonFields;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.LockResponses;
 import io.balsa.client.internal.protocol.NumberFields;
 import io.balsa.client.internal.protocol.Operation;
+import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.support.JsonBytes;
 import io.balsa.client.internal.support.OneLine;
@@ -65,9 +67,10 @@ public final class LockCalls {
             boolean queues,
             CallOptions options,
             Consumer<LeaseCalls.Granted> release) {
+        byte[] holder = Utf8.encode(value, "value");
         JsonBytes json = new JsonBytes(64 + value.length());
         json.raw("{\"ttl\":\"" + Lifetime.text(ttl) + "\",\"value\":");
-        json.text(Utf8.encode(value, "value"), Integer.MAX_VALUE);
+        json.text(holder, Integer.MAX_VALUE);
         byte[] body = json.raw("}").toBytes();
         RequestTarget target = RequestTarget.lock(name).flag("queue", queues);
         Operation.Decoder<LockResponse> decoder = reply -> {
@@ -78,21 +81,27 @@ public final class LockCalls {
             }
             return response;
         };
-        return UnbatchedCalls.write("lock", Key.of(name), "POST", target, body, decoder, options);
+        Key key = Key.of(name);
+        BatchEntry.Op op = queues ? BatchEntry.Op.LOCK : BatchEntry.Op.TRY_LOCK;
+        return Requests.write("lock", key, "POST", target, body, decoder, options)
+                .batchedAs(options.batchEntry(
+                        BatchEntry.Queue.ACQUISITIONS, op, key.bytes(), holder, Precondition.NONE, Lifetime.ttl(ttl)));
     }
 
     /**
      * Builds a read-only long poll that waits until the queued {@code lease} holds the lock. It fails with
      * {@code lock_held} when {@code wait} has passed.
      *
+     * @param isShared whether the wait also succeeds once all earlier entries have the same value
      * @param isProbe whether an attempt must not wait, because the client needs a response to end its backoff
      */
     public static Call<Holder> await(
-            String name, long lease, Duration wait, BooleanSupplier isProbe, CallOptions given) {
+            String name, long lease, Duration wait, boolean isShared, BooleanSupplier isProbe, CallOptions given) {
         CallOptions options = given.withConsistency(Consistency.LEASE) // Routes the call to the leader.
                 .withDeadline(wait.plus(SLACK).multipliedBy(2));
         Supplier<HttpTransport.Request> request = () -> Operation.getRequest(RequestTarget.lock(name)
                 .with("place", lease)
+                .flag("shared", isShared)
                 .with("wait", (isProbe.getAsBoolean() ? 1 : Math.max(1, wait.toMillis())) + "ms"));
         return new Call<>(new Operation<>("lock", Key.of(name), true, false, request, null, holderOf(name)), options);
     }
@@ -102,28 +111,27 @@ public final class LockCalls {
         RequestTarget target =
                 RequestTarget.path("/v1/step-down").with("name", name).with("fence", fence);
         Operation.Decoder<Long> decoder = reply -> NumberFields.of(reply).need("fence");
-        return UnbatchedCalls.write(
-                "step down", Key.of(name), "POST", target, UnbatchedCalls.NO_BODY, decoder, options);
+        return Requests.write("step down", Key.of(name), "POST", target, Requests.NO_BODY, decoder, options);
     }
 
     public static Call<Holder> holder(String name, CallOptions options) {
-        return UnbatchedCalls.read("holder", Key.of(name), RequestTarget.lock(name), holderOf(name), options);
+        return Requests.read("holder", Key.of(name), RequestTarget.lock(name), holderOf(name), options);
     }
 
     public static Call<LockInfo> info(String name, CallOptions options) {
         RequestTarget target = RequestTarget.lock(name).flag("queue", true);
-        return UnbatchedCalls.read("lockInfo", Key.of(name), target, reply -> lock(name, reply), options);
+        return Requests.read("lockInfo", Key.of(name), target, reply -> lock(name, reply), options);
     }
 
     public static Call<List<Holder>> holders(String prefix, CallOptions options) {
         Operation.Decoder<List<Holder>> decoder = reply ->
                 LockResponses.page(reply).items().stream().map(LockInfo::holder).toList();
-        return UnbatchedCalls.read("locks", null, listing(prefix).with("limit", 1_000), decoder, options);
+        return Requests.read("locks", null, listing(prefix).with("limit", 1_000), decoder, options);
     }
 
     public static Call<LockPage> list(String prefix, @Nullable String cursor, CallOptions options) {
         RequestTarget target = listing(prefix).flag("queue", true).with("cursor", cursor);
-        return UnbatchedCalls.read("listLocks", null, target, LockResponses::page, options);
+        return Requests.read("listLocks", null, target, LockResponses::page, options);
     }
 
     private static RequestTarget listing(String prefix) {

@@ -37,16 +37,16 @@ public final class MemberCalls {
     }
 
     public static Call<ClusterStatus> remove(String id, @Nullable Long revision, CallOptions options) {
-        return change("remove member", id, "DELETE", path(id), UnbatchedCalls.NO_BODY, revision, options);
+        return change("remove member", id, "DELETE", path(id), Requests.NO_BODY, revision, options);
     }
 
     public static Call<ClusterStatus> promote(String id, @Nullable Long revision, CallOptions options) {
-        return change("promote member", id, "POST", path(id) + "/promote", UnbatchedCalls.NO_BODY, revision, options);
+        return change("promote member", id, "POST", path(id) + "/promote", Requests.NO_BODY, revision, options);
     }
 
     public static Call<String> transfer(@Nullable String target, CallOptions options) {
         options.checkUnfenced("a leadership transfer");
-        byte[] body = target == null ? UnbatchedCalls.NO_BODY : utf8("{\"target\":" + quoted("target", target) + "}");
+        byte[] body = target == null ? Requests.NO_BODY : utf8("{\"target\":" + quoted("target", target) + "}");
         String full = options.withTimeout(RequestTarget.path("/v1/cluster/leader"));
         return new Call<>(
                 Operation.transfer(

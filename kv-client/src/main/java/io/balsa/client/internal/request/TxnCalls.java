@@ -6,6 +6,7 @@ import io.balsa.client.Lease;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.net.HttpTransport;
+import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.RequestTarget;
@@ -34,20 +35,35 @@ public final class TxnCalls {
                     "the ttl and lease options do not apply to transactions; use Txn.put(key, value, lease) or Txn.putKeepingLease");
         }
         Operation.Decoder<T> decoder = reply -> TxnResponse.read(reply, txn, results);
-        return idempotent(
-                        "commit", null, RequestTarget.path("/v1/txn"), UnbatchedCalls.JSON, txn.body(), decoder, given)
-                .requiring(leases(txn, given));
+        return commit("commit", null, BatchEntry.Queue.WRITES, txn, decoder, given);
+    }
+
+    /** Builds a transaction that takes a permit. Its idempotency key lets a repetition reveal that permit. */
+    public static <T> Call<T> permit(Key prefix, TxnRequest txn, TxnResponse.Factory<T> results, CallOptions given) {
+        Operation.Decoder<T> decoder = reply -> TxnResponse.read(reply, txn, results);
+        return commit("permit", prefix, BatchEntry.Queue.ACQUISITIONS, txn, decoder, given)
+                .usingSession(false);
+    }
+
+    private static <T> Call<T> commit(
+            String verb,
+            @Nullable Key key,
+            BatchEntry.Queue queue,
+            TxnRequest txn,
+            Operation.Decoder<T> decoder,
+            CallOptions given) {
+        byte[] body = txn.body();
+        Call<T> call = idempotent(verb, key, RequestTarget.path("/v1/txn"), Requests.JSON, body, decoder, given);
+        return call.requiring(leases(txn, given))
+                .batchedAs(
+                        txn.isSmall()
+                                ? call.options()
+                                        .batchEntry(queue, BatchEntry.Op.TXN, null, body, Precondition.NONE, null)
+                                : null);
     }
 
     public static Call<byte[]> commit(byte[] json, CallOptions given) {
-        return idempotent(
-                        "commit",
-                        null,
-                        RequestTarget.path("/v1/txn"),
-                        UnbatchedCalls.JSON,
-                        json,
-                        TxnResponse::body,
-                        given)
+        return idempotent("commit", null, RequestTarget.path("/v1/txn"), Requests.JSON, json, TxnResponse::body, given)
                 .requiring(given.requiredLeases());
     }
 
@@ -55,8 +71,16 @@ public final class TxnCalls {
         Objects.requireNonNull(prefix, "prefix is null");
         given.checkMayCreate("append");
         RequestTarget target = RequestTarget.key(prefix).with(given.lifetime());
-        return idempotent("append", prefix, target, Map.of(), value, Responses::appended, given)
-                .requiring(given.requiredLeases());
+        Call<AppendResult> call = idempotent("append", prefix, target, Map.of(), value, Responses::appended, given);
+        return call.requiring(given.requiredLeases())
+                .batchedAs(KeyCalls.batchEntry(
+                        BatchEntry.Queue.WRITES,
+                        BatchEntry.Op.APPEND,
+                        prefix,
+                        value,
+                        Precondition.NONE,
+                        given.lifetime(),
+                        call.options()));
     }
 
     private static List<Lease> leases(TxnRequest txn, CallOptions options) {

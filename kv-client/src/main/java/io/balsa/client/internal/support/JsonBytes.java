@@ -37,6 +37,12 @@ public final class JsonBytes {
         return this;
     }
 
+    /** Appends encoded JSON. */
+    public JsonBytes raw(byte[] json) {
+        copy(json, 0, json.length);
+        return this;
+    }
+
     /**
      * Appends UTF-8 text as a JSON string. Returns false, and appends nothing, if the text is not valid UTF-8 or its
      * escaped form exceeds {@code bytesMax}.

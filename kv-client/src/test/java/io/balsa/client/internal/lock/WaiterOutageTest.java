@@ -221,6 +221,7 @@ final class WaiterOutageTest {
         List<Sent> releases = run(20, request -> null);
         assertThat(releases).isNotEmpty().noneMatch(request -> request.target.startsWith("/v1/locks"));
         releases.forEach(request -> request.respond(REVOKED));
+        client.next("/v1/leases/").respond(REVOKED); // The second release has waited for the first.
         client.next("/v1/locks").respond(granted(202, "lease"));
 
         assertThat(run(100, request -> REVOKED)).noneMatch(request -> request.target.startsWith("/v1/locks"));

@@ -321,7 +321,12 @@ class JobsIT {
             eventually(() -> !record("daily").isEmpty());
             // A successor keeps the instance from being elected again, which would rightly claim the missed run.
             CompletableFuture<Held> successor = cluster.client().lock(election).acquireAsync(Duration.ofMinutes(1));
-            eventually(() -> !cluster.client().lock(election).info().orElseThrow().queue().isEmpty());
+            eventually(() -> !cluster.client()
+                    .lock(election)
+                    .info()
+                    .orElseThrow()
+                    .queue()
+                    .isEmpty());
             var unused = cluster.client().endLease(fence); // The leader notices this only at its next renewal.
             clock.set("02T00:00");
             Job counters = instance.context

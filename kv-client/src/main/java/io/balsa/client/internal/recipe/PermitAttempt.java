@@ -1,0 +1,126 @@
+package io.balsa.client.internal.recipe;
+
+import io.balsa.client.AppendResult;
+import io.balsa.client.Key;
+import io.balsa.client.KeyValue;
+import io.balsa.client.Lease;
+import io.balsa.client.LeaseLoss;
+import io.balsa.client.NotAppliedException;
+import io.balsa.client.Permit;
+import io.balsa.client.TxnList;
+import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.Call;
+import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.lease.LeaseRequest;
+import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.protocol.Lifetime;
+import io.balsa.client.internal.protocol.TxnComparison;
+import io.balsa.client.internal.protocol.TxnRequest;
+import io.balsa.client.internal.protocol.TxnStep;
+import io.balsa.client.internal.request.LeaseCalls;
+import io.balsa.client.internal.request.TxnCalls;
+import io.balsa.client.internal.support.TimeLimit;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a permit with one transaction, which tests whether it is the caller's turn, and appends a key with a new lease. */
+final class PermitAttempt {
+    /** The servers cannot run the transaction: one is not upgraded yet, or there are too many keys to count. */
+    private static final Set<String> UNSUPPORTED = Set.of("bad_request", "not_known_to_all", "too_large");
+
+    private final ClientParts parts;
+    private final LockSpec lock;
+    private final Participants permits;
+    private final TxnRequest txn;
+    /** The first key with the permits' prefix, if the transaction has listed one. */
+    private volatile List<KeyValue> first = List.of();
+
+    private boolean isSupported = true;
+
+    private PermitAttempt(PermitQueue queue, List<TxnComparison> conditions, List<TxnStep> reads) {
+        this.parts = queue.parts();
+        this.lock = queue.lock();
+        this.permits = queue.permits();
+        TxnStep append = TxnStep.append(Key.of(permits.prefix()), permits.value(), Lifetime.granted(lock.ttl()));
+        this.txn = new TxnRequest(conditions, reads.isEmpty() ? List.of(append) : List.of(reads.get(0), append), reads);
+    }
+
+    /** Creates an attempt that succeeds if {@code turn} holds. */
+    static PermitAttempt unlimited(PermitQueue queue, TxnComparison turn) {
+        return new PermitAttempt(queue, List.of(turn), List.of());
+    }
+
+    /** Creates an attempt that also requires that not all permits are taken. */
+    static PermitAttempt limited(PermitQueue queue, TxnComparison turn) {
+        Participants permits = queue.permits();
+        return new PermitAttempt(queue, List.of(turn, permits.areIncomplete()), List.of(permits.listFirst()));
+    }
+
+    /** Returns false if {@link #run} has found that only {@link PermitQueue#take} can get a permit. */
+    boolean isSupported() {
+        return isSupported;
+    }
+
+    /** Returns the permit, or null if it has not got one. Throws if the other holders expect another number of permits. */
+    @Nullable
+    Permit run(Waiter waiter) {
+        Permit permit = request(waiter);
+        boolean isUsable = false;
+        try {
+            permits.checkFirst(waiter, first);
+            isUsable = permit != null && permit.isAlive();
+            return isUsable ? permit : null;
+        } finally {
+            if (permit != null && !isUsable) {
+                permit.close();
+            }
+        }
+    }
+
+    private @Nullable Permit request(Waiter waiter) {
+        try {
+            return waiter.retry(this::call, this::send);
+        } catch (NotAppliedException refused) {
+            isSupported = !UNSUPPORTED.contains(refused.code());
+            if (isSupported && !refused.code().equals("lock_held")) {
+                throw refused;
+            }
+            return null;
+        }
+    }
+
+    /** Each call has a new idempotency key. It must not get an earlier lease, whose age it would not know. */
+    private Call<Optional<AppendResult>> call() {
+        CallOptions defaults = parts.calls().defaults();
+        CallOptions options = defaults.withDeadline(
+                TimeLimit.min(defaults.deadline(), lock.ttl().dividedBy(2)));
+        return TxnCalls.permit(Key.of(permits.prefix()), txn, this::decode, options);
+    }
+
+    private Optional<AppendResult> decode(
+            boolean succeeded, long revision, List<TxnStep> operations, List<Object> results) {
+        if (!results.isEmpty() && results.getFirst() instanceof TxnList listed) {
+            first = listed.items();
+        }
+        return succeeded ? Optional.of((AppendResult) results.getLast()) : Optional.empty();
+    }
+
+    private CompletableFuture<Permit> send(Call<Optional<AppendResult>> call) {
+        return new LeaseRequest<>(parts.leases(), call, this::leaseOf, this::hold, Lease::close)
+                .startFor(lock.name(), parts.calls().cluster(), lock.ttl(), parts.calls()::startBlocking);
+    }
+
+    private LeaseCalls.@Nullable Granted leaseOf(Optional<AppendResult> appended) {
+        return appended.map(key -> new LeaseCalls.Granted(key.revision(), lock.ttl()))
+                .orElse(null);
+    }
+
+    private Permit hold(Optional<AppendResult> appended, RenewingLease lease) {
+        RenewingLease observed = parts.leases().observed(LeaseLoss.Kind.LEASE, "", lease.forLock(lock.name()));
+        return new HeldPermit(appended.orElseThrow().key(), observed);
+    }
+}

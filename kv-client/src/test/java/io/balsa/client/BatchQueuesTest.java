@@ -1,0 +1,73 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.FakeServer.Response;
+import io.balsa.client.ScriptedCalls.Sent;
+import io.balsa.client.internal.request.LeaseCalls;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Which writes share a batch, and which never wait for each other. */
+final class BatchQueuesTest {
+    private static final Duration TTL = Duration.ofSeconds(15);
+
+    private final ScriptedCalls calls = ScriptedCalls.warm(false);
+    private final BalsaClient client = ClientInternals.client(calls.parts);
+
+    @AfterEach
+    void close() {
+        calls.parts.calls().rejectNew();
+        calls.parts.calls().close();
+    }
+
+    @Test
+    void fencedAndLeasedPutsAppendsAndSmallTransactionsShareABatch() {
+        var unused = calls.put("first");
+        Sent first = calls.next("/v1/kv/first");
+        List<CompletableFuture<?>> waiting = List.of(
+                client.putAsync("a", "v", CallOption.fence("job", 5), CallOption.ttl(TTL), CallOption.exactlyOnce()),
+                client.putAsync("b", "v", CallOption.lease(7), CallOption.exactlyOnce()),
+                client.appendAsync("queue/", "v"),
+                client.commitAsync(Txn.when(Txn.free("job")).then(Txn.increment("n", 1))));
+        assertThat(calls.rest()).isEmpty();
+
+        first.respond(Response.written(2));
+
+        assertThat(calls.next("/v1/batch").body).contains("job=5", "15s", "append", "queue/", "\"incr\"");
+        assertThat(calls.rest()).isEmpty();
+        assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void aSlowWriteDelaysNoAcquisitionReleaseRenewalOrReadingTransaction() {
+        var unused = calls.put("slow");
+        calls.next("/v1/kv/slow");
+
+        var lock = client.lock("job").acquireAsync(TTL);
+        calls.next("/v1/locks/job");
+        var release = calls.calls.startInternal(LeaseCalls.revoke(7, calls.calls.defaults()));
+        calls.next("/v1/leases/7?");
+        var renewal = calls.calls.startInternal(LeaseCalls.keepAlive(8, calls.calls.defaults()));
+        calls.next("/v1/leases/8/keepalive");
+        var read = client.commitAsync(Txn.when().then(Txn.get("a")));
+        calls.next("/v1/txn");
+
+        assertThat(List.of(lock, release, renewal, read)).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void anUnansweredReleaseHoldsBackTheNextOnlyBriefly() {
+        var unused = calls.calls.startInternal(LeaseCalls.revoke(7, calls.calls.defaults()));
+        calls.next("/v1/leases/7?");
+        var unusedToo = calls.calls.startInternal(LeaseCalls.revoke(8, calls.calls.defaults()));
+        assertThat(calls.rest()).isEmpty();
+
+        calls.advanceMillis(260);
+
+        calls.next("/v1/leases/8?");
+    }
+}
