@@ -62,6 +62,8 @@
     :validate [#(.canExecute (io/file %)) "must be the absolute path of an executable"]]
    [nil "--jar FILE" "Run the servers from this jar instead of the current build"
     :validate [#(and (.isAbsolute (io/file %)) (.isFile (io/file %))) "must be the absolute path of a file"]]
+   [nil "--released-client FILE" "Run the applications of every second node with the Java client in this jar"
+    :validate [#(and (.isAbsolute (io/file %)) (.isFile (io/file %))) "must be the absolute path of a file"]]
    [nil "--seed N" "Seed for generating operations and faults (default: random)"
     :parse-fn parse-long :validate [some? "must be an integer"]]
    [nil "--only TEXTS" "Run only the controls whose name contains one of these comma-separated strings"

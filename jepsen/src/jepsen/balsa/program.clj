@@ -16,7 +16,7 @@
 
 (defn- java-command
   "Returns the command that runs the namespace `main` in a new JVM. The JVM uses the harness's class path. If the test has a
-  :classes directory, that directory comes first on the class path."
+  :classes directory or jar, that comes first on the class path."
   [{:keys [classes]} main arguments]
   (concat [(str (io/file (System/getProperty "java.home") "bin" "java"))]
           jvm/serial-collector

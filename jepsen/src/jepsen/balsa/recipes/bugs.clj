@@ -24,6 +24,8 @@
     {:anomalies [:never-back], :via "proxy", :time-limit 1}]
    ["a writer does not wait for the readers" "read-write-lock" []
     {:anomalies [:writer-not-alone :writer-effects-overlap]}]
+   ["a new reader overlooks the writers in the queue" "read-write-lock" []
+    {:anomalies [:writer-not-alone :writer-effects-overlap]}]
    ["a writer that stops waiting blocks the queue" "read-write-lock" []
     {:anomalies [:never-back], :via "proxy", :time-limit 1}]
    ["a cache shows part of a transaction" "cache" []
@@ -49,9 +51,12 @@
    [["client/internal/recipe/Campaign.java" "lease.interruptOnLoss(Thread.currentThread());" ""]]
 
    "two clients may take the last permit"
-   [["client/internal/recipe/SemaphoreQueue.java"
-     "this.queueLock = new LockSpec(path)"
-     "this.queueLock = new LockSpec(path + \"/\" + System.nanoTime())"]]
+   [["client/internal/recipe/Participants.java" "count(keyPrefix(), count)" "count(keyPrefix(), count + 1)"]]
+
+   "a new reader overlooks the writers in the queue"
+   [["client/internal/recipe/ReadWriteQueue.java"
+     "queueValues(queueLock.name(), entry,"
+     "queueValues(entry == 0 ? \"unused\" : queueLock.name(), entry,"]]
 
    "an interrupted waiter blocks the semaphore"
    [["client/internal/recipe/SemaphoreQueue.java"

@@ -8,8 +8,8 @@
   "Starts the application, and returns its host: a map to pass to the other functions of this namespace. The application has
   a single endpoint: the node, nginx, or a load balancer for all nodes. Applications on the test's first node use stale reads
   by default. This setting verifies that locks, caches and the other recipes are correct regardless of the client's default
-  consistency."
-  [{:keys [nginx-url nodes via] :as test} node main settings]
+  consistency. With --released-client, applications on every second node use that client."
+  [{:keys [nginx-url nodes via released-client] :as test} node main settings]
   (let [balancer (when (= "proxy" via)
                    (balancer/open (map #(db/url test %) (cons node (remove #{node} nodes)))))
         proxy-url (:url balancer nginx-url)
@@ -17,7 +17,9 @@
                         :url (or proxy-url (db/url test node))
                         :without-sessions (:without-sessions test)
                         :consistency (if (= node (first nodes)) "STALE" "LINEARIZABLE"))
-        start! #(program/start! test (when-not proxy-url node) main (pr-str settings))]
+        released? (and released-client (some #{node} (take-nth 2 (rest nodes))))
+        start! #(program/start! (cond-> test released? (assoc :classes released-client))
+                                (when-not proxy-url node) main (pr-str settings))]
     {:server (db/url test node), :balancer balancer, :start! start!, :program (atom (start!)), :killed? (atom false)}))
 
 (defn program!
