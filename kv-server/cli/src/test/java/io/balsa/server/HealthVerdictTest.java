@@ -28,15 +28,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code status}, {@code member list}, {@code doctor} and {@code /v1/cluster} agree about real servers. */
 @Timeout(600)
 @Tag("extended")
 class HealthVerdictTest {
     private static final List<String> COMMANDS = List.of("status", "member list", "doctor");
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Reads only the first value, because {@code status} prints one per server. */
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     private final List<LocalNode> servers = new ArrayList<>();
 

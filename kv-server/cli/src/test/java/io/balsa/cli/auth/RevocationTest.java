@@ -138,8 +138,11 @@ final class RevocationTest {
             for (String line : Files.readAllLines(server.data.resolve("audit.log"))) {
                 JsonNode entry = mapper.readTree(line);
                 List.of("status", "who", "what", "on")
-                        .forEach(field ->
-                                all.append(entry.path(field).asString()).append(' '));
+                        .forEach(field -> all.append(
+                                        entry.path(field).isNull()
+                                                ? "null"
+                                                : entry.path(field).asString())
+                                .append(' '));
             }
             assertThat(all).contains(entries);
         });

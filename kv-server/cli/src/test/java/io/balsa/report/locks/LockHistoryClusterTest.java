@@ -55,10 +55,9 @@ final class LockHistoryClusterTest {
             JsonNode before = history(n2);
             assertThat(before.findValuesAsString("state"))
                     .containsExactly("held", "expired", "revoked", "revoked", "released");
-            assertThat(before.findValuesAsString("endedBy"))
-                    .containsExactly("null", "null", "operator", "operator", "app");
+            assertThat(before.findValuesAsString("endedBy")).containsExactly("", "", "operator", "operator", "app");
             assertThat(before.findValuesAsString("user")).containsOnly("app");
-            assertThat(before.findValuesAsString("start")).doesNotContain("null");
+            assertThat(before.findValuesAsString("start")).doesNotContain("");
             await().atMost(LocalNode.WAIT_MAX)
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(Files.readAllLines(n2.data.resolve("audit.log")))
