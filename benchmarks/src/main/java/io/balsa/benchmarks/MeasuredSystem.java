@@ -36,8 +36,6 @@ record MeasuredSystem(
     }
 
     MeasuredSystem withFlushDelay(Duration delay) {
-        return delay.isZero()
-                ? this
-                : new MeasuredSystem(name, new SlowDiskServers(servers, delay), driver, usesWrk, jarClient);
+        return new MeasuredSystem(name, SlowDiskServers.unlessZero(servers, delay), driver, usesWrk, jarClient);
     }
 }

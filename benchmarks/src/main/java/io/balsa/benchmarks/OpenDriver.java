@@ -3,6 +3,7 @@ package io.balsa.benchmarks;
 import io.balsa.benchmarks.driver.DriverKind.Route;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Load;
+import io.balsa.benchmarks.load.ThreadedDriver;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.benchmarks.load.Workload;
 import java.io.IOException;

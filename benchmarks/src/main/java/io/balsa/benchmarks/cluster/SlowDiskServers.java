@@ -8,6 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs each server of a system on its own {@link SlowDisk}, which starts with the given delay. */
 public record SlowDiskServers(ServerKind servers, Duration delay) implements ServerKind {
+    /** Returns the servers with this delay, or unchanged if it is zero. */
+    public static ServerKind unlessZero(ServerKind servers, Duration delay) {
+        return delay.isZero() ? servers : new SlowDiskServers(servers, delay);
+    }
+
     public static SlowDisk disk(Address member) {
         return new SlowDisk(member.directory().resolve("flush-delay"));
     }

@@ -4,10 +4,10 @@ import io.balsa.cli.load.Completion;
 import java.util.concurrent.CompletionStage;
 
 /** Reports the results of asynchronous client calls to the load engine. */
-final class Outcomes {
+public final class Outcomes {
     private Outcomes() {}
 
-    static void report(CompletionStage<?> call, Completion completion) {
+    public static void report(CompletionStage<?> call, Completion completion) {
         var unused = call.whenComplete((response, failure) -> {
             if (failure == null) {
                 completion.done();
@@ -18,7 +18,7 @@ final class Outcomes {
     }
 
     /** Describes the root cause. */
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         Throwable cause = failure.getCause();
         return cause == null ? failure.getClass().getSimpleName() + ": " + failure.getMessage() : reason(cause);
     }

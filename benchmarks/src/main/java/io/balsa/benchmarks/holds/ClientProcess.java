@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.holds;
 
+import io.balsa.benchmarks.cluster.ChildJvm;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
@@ -41,19 +41,9 @@ public final class ClientProcess implements AutoCloseable {
     /** Starts the process. The classes in {@code clientJar} replace those of this build. */
     ClientProcess(Library library, @Nullable Path clientJar, Hold hold, int count, List<String> servers)
             throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                ProcessHandle.current().info().command().orElse("java"),
-                "-Xmx512m",
-                "-cp",
-                (clientJar == null ? "" : clientJar + File.pathSeparator) + System.getProperty("java.class.path"),
-                ClientProcess.class.getName(),
-                library.name(),
-                hold.name(),
-                Integer.toString(count)));
-        command.addAll(servers);
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        List<String> arguments = new ArrayList<>(List.of(library.name(), hold.name(), Integer.toString(count)));
+        arguments.addAll(servers);
+        process = ChildJvm.start(List.of("-Xmx512m"), clientJar, ClientProcess.class, arguments);
     }
 
     /** Runs the process, which exits at the end of its input. The arguments are the library, hold, count and servers. */

@@ -1,8 +1,10 @@
 package io.balsa.benchmarks.lock;
 
+import io.balsa.benchmarks.cluster.ChildJvm;
 import io.balsa.client.Held;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 
 /** A process that leads several elections, with one client for each, until it is killed. */
@@ -17,19 +19,11 @@ public final class Holder {
 
     /** Starts the process, and returns once it leads its elections. */
     static Process start(Recipe recipe, Duration ttl, int elections, String servers) throws IOException {
-        Process process = new ProcessBuilder(
-                        ProcessHandle.current().info().command().orElse("java"),
-                        "-Xmx256m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Holder.class.getName(),
-                        recipe.name(),
-                        Long.toString(ttl.toMillis()),
-                        Integer.toString(elections),
-                        servers)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        Process process = ChildJvm.start(
+                List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"),
+                null,
+                Holder.class,
+                List.of(recipe.name(), Long.toString(ttl.toMillis()), Integer.toString(elections), servers));
         for (String line; (line = process.inputReader().readLine()) != null; ) {
             if (line.equals(LEADS)) {
                 return process;

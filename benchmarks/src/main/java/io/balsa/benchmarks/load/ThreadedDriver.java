@@ -1,8 +1,5 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.load;
 
-import io.balsa.benchmarks.load.Driver;
-import io.balsa.benchmarks.load.Kind;
-import io.balsa.benchmarks.load.Load;
 import io.balsa.cli.load.Completion;
 import java.io.IOException;
 import java.util.List;
@@ -11,11 +8,11 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /** Wraps a driver to make each client's calls on a dedicated thread. */
-final class ThreadedDriver implements Driver {
+public final class ThreadedDriver implements Driver {
     private final Driver driver;
     private final List<ExecutorService> threads;
 
-    ThreadedDriver(Driver driver, int clients) {
+    public ThreadedDriver(Driver driver, int clients) {
         this.driver = driver;
         this.threads = Stream.generate(Executors::newSingleThreadExecutor)
                 .limit(clients)
