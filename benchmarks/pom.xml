@@ -115,7 +115,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/zookeeper</outputDirectory>
-              <includeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,commons-io,netty-handler,netty-common,netty-resolver,netty-buffer,netty-transport,netty-transport-native-unix-common,netty-codec,netty-codec-base,metrics-core,snappy-java,slf4j-api,logback-classic,logback-core</includeArtifactIds>
+              <includeArtifactIds>zookeeper,zookeeper-jute,audience-annotations,commons-io,netty-handler,netty-common,netty-resolver,netty-buffer,netty-transport,netty-transport-classes-epoll,netty-transport-native-unix-common,netty-codec,netty-codec-base,metrics-core,snappy-java,slf4j-api,logback-classic,logback-core</includeArtifactIds>
             </configuration>
           </execution>
         </executions>

@@ -32,7 +32,9 @@ public final class BalsaServers implements ServerKind {
         /** History with its default limits. */
         HISTORY,
         /** The etcd port, at {@link #etcdUrl}. It turns history on. */
-        ETCD_PORT
+        ETCD_PORT,
+        /** Servers with {@link Certificates#balsaArguments} advertise HTTPS URLs, so that clients learn no others. */
+        HTTPS_URLS
     }
 
     /**
@@ -122,6 +124,9 @@ public final class BalsaServers implements ServerKind {
         if (features.contains(Feature.ETCD_PORT)) {
             command.add("--etcd-port=" + self.electionPort());
         }
+        if (features.contains(Feature.HTTPS_URLS)) {
+            command.add("--advertise-http=https://" + self.clientHostAndPort());
+        }
         return command;
     }
 
@@ -143,7 +148,7 @@ public final class BalsaServers implements ServerKind {
 
     @Override
     public boolean isLeader(Address member) {
-        return LEADS.matcher(Http.get(member.clientUrl() + "/v1/status", credentials()))
+        return LEADS.matcher(Http.get(member.clientUrl() + "/v1/status", headers()))
                 .find();
     }
 
@@ -162,12 +167,11 @@ public final class BalsaServers implements ServerKind {
     public boolean write(Address member) {
         return features.contains(Feature.ETCD_PORT)
                 ? EtcdServers.write(etcdUrl(member))
-                : !Http.put(member.clientUrl() + "/v1/kv/first", "1", credentials())
-                        .isEmpty();
+                : !Http.put(member.clientUrl() + "/v1/kv/first", "1", headers()).isEmpty();
     }
 
-    /** Returns the names and values of the headers that authenticate a request, if the servers have a token. */
-    private String[] credentials() {
+    /** Returns the names and values of the headers that a request needs if the servers have a token or TLS. */
+    private String[] headers() {
         for (String argument : arguments) {
             if (argument.startsWith("--operator-token=")) {
                 try {
@@ -179,7 +183,8 @@ public final class BalsaServers implements ServerKind {
                 }
             }
         }
-        return new String[0];
+        // A redirect would lead to an HTTPS URL.
+        return features.contains(Feature.HTTPS_URLS) ? new String[] {"Raft-Forward", "true"} : new String[0];
     }
 
     /** Resolves the path of a class archive, because each server runs in its own directory. */

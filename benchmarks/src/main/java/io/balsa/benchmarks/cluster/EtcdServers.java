@@ -16,10 +16,21 @@ public final class EtcdServers implements ServerKind {
     private static final List<String> TIGHT = List.of("--heartbeat-interval=50", "--election-timeout=250");
 
     private final long quotaBytes;
+    private final @Nullable Certificates tls;
 
     /** Configures the database quota. 0 selects etcd's default of 2 GB, which is too small for millions of keys. */
     public EtcdServers(long quotaBytes) {
+        this(quotaBytes, null);
+    }
+
+    /** Also lets the servers accept TLS at {@link #tlsHostAndPort}, unless {@code tls} is null. */
+    public EtcdServers(long quotaBytes, @Nullable Certificates tls) {
         this.quotaBytes = quotaBytes;
+        this.tls = tls;
+    }
+
+    public static String tlsHostAndPort(Address member) {
+        return member.electionHostAndPort();
     }
 
     @Override
@@ -60,7 +71,7 @@ public final class EtcdServers implements ServerKind {
                 "etcd",
                 "--name=" + self.id(),
                 "--data-dir=" + self.directory().resolve("data"),
-                "--listen-client-urls=" + self.clientUrl(),
+                "--listen-client-urls=" + self.clientUrl() + (tls == null ? "" : ",https://" + tlsHostAndPort(self)),
                 "--advertise-client-urls=" + self.clientUrl(),
                 "--listen-peer-urls=" + peerUrl(self),
                 "--initial-advertise-peer-urls=" + peerUrl(all.get(self.number() - 1)),
@@ -69,6 +80,9 @@ public final class EtcdServers implements ServerKind {
                 "--initial-cluster-token=" + all.get(0).peerPort(),
                 "--logger=zap"));
         command.addAll(extra(tuning));
+        if (tls != null) {
+            command.addAll(List.of("--cert-file=" + tls.certificate(), "--key-file=" + tls.key()));
+        }
         return command;
     }
 

@@ -18,6 +18,12 @@ public interface ServerKind {
     /** Returns the non-default options for the report, or an empty string if there are none. */
     String options(Tuning tuning);
 
+    /** Returns the name, the version and the default tuning's options, as a line of a report. */
+    default String description() {
+        String options = options(Tuning.DEFAULT).trim();
+        return name() + " " + version() + (options.isEmpty() ? "" : ", `" + options + "`");
+    }
+
     /**
      * Writes what the member needs into its directory, which exists, and returns its command line.
      *

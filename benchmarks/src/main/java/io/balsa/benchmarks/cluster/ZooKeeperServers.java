@@ -35,6 +35,7 @@ public final class ZooKeeperServers implements ServerKind {
     private final String java;
     private final String heap;
     private final int flushDelayMillis;
+    private final List<String> tlsFlags;
 
     /** Configures the servers. The directory {@code jars} contains ZooKeeper and its dependencies. */
     public ZooKeeperServers(Path jars, String java, String heap) {
@@ -43,10 +44,30 @@ public final class ZooKeeperServers implements ServerKind {
 
     /** Also sets {@code flushDelay}, the time for which a server collects writes before it flushes them. */
     public ZooKeeperServers(Path jars, String java, String heap, int flushDelayMillis) {
+        this(jars, java, heap, flushDelayMillis, List.of());
+    }
+
+    private ZooKeeperServers(Path jars, String java, String heap, int flushDelayMillis, List<String> tlsFlags) {
+        this.tlsFlags = tlsFlags;
         this.flushDelayMillis = flushDelayMillis;
         this.jars = jars.toAbsolutePath();
         this.java = java;
         this.heap = heap;
+    }
+
+    /** Returns a copy whose client port also accepts TLS, which requires ZooKeeper's Netty transport. */
+    public ZooKeeperServers with(Certificates tls) {
+        return new ZooKeeperServers(
+                jars,
+                java,
+                heap,
+                flushDelayMillis,
+                List.of(
+                        "-Dzookeeper.serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                        "-Dzookeeper.client.portUnification=true",
+                        "-Dzookeeper.ssl.clientAuth=none",
+                        "-Dzookeeper.ssl.keyStore.location=" + tls.keyAndCertificate(),
+                        "-Dzookeeper.ssl.trustStore.location=" + tls.authority()));
     }
 
     @Override
@@ -101,6 +122,7 @@ public final class ZooKeeperServers implements ServerKind {
         if (tuning == Tuning.TIGHT) {
             command.add(TIGHT_FLAG);
         }
+        command.addAll(tlsFlags);
         command.addAll(List.of("-cp", self.directory() + ":" + jars + "/*"));
         command.addAll(List.of("org.apache.zookeeper.server.quorum.QuorumPeerMain", file.toString()));
         return command;
