@@ -69,6 +69,13 @@ final class Csv {
         return csv.toString();
     }
 
+    static String figures(List<Figure> figures) {
+        StringBuilder csv = new StringBuilder("row,system,round,unit,value\n");
+        figures.forEach(
+                figure -> line(csv, figure.row(), figure.system(), figure.round(), figure.unit(), figure.value()));
+        return csv.toString();
+    }
+
     static String coldStarts(List<ColdStart> starts) {
         StringBuilder csv = new StringBuilder("servers,nodes,seconds\n");
         starts.forEach(start -> line(csv, start.servers(), start.nodes(), start.seconds()));

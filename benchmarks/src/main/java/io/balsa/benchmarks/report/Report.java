@@ -33,6 +33,13 @@ public final class Report {
         this.versions = List.copyOf(versions);
     }
 
+    /** Returns a command line, with the quotes that a shell needs. */
+    public static String command(String program, List<String> arguments) {
+        return arguments.stream()
+                .map(word -> word.matches("[-\\w.,=/:+]+") ? word : "'" + word + "'")
+                .collect(Collectors.joining(" ", program + " ", ""));
+    }
+
     /** Writes the files, replacing earlier ones. It can be called repeatedly as results arrive. */
     public void write(Path directory) throws IOException {
         Path files = Files.createDirectories(directory.resolve("results"));
@@ -40,6 +47,7 @@ public final class Report {
         Files.writeString(files.resolve("fail-over.csv"), Csv.outages(results.outages()));
         Files.writeString(files.resolve("cold-start.csv"), Csv.coldStarts(results.coldStarts()));
         Files.writeString(files.resolve("lifecycle.csv"), Csv.lifecycles(results.lifecycles()));
+        Files.writeString(files.resolve("operations.csv"), Csv.figures(results.figures()));
         draw();
         for (Map.Entry<String, String> plot : plots.entrySet()) {
             Files.writeString(files.resolve(plot.getKey()), plot.getValue());
@@ -76,6 +84,7 @@ public final class Report {
                 "Latency at a fixed rate, measured from each operation's scheduled start",
                 failures(run -> run.offeredPerSecond() > 0),
                 openLoop());
+        section(text, "Operations", FigureTable.of(results.figures()));
         section(text, "Round trips per call, with simulated delay between the servers", roundTrips());
         section(
                 text,

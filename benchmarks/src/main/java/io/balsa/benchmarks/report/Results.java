@@ -17,6 +17,7 @@ public final class Results {
     private final List<RoundTripCount> roundTrips = new ArrayList<>();
     private final List<WatchLatency> watches = new ArrayList<>();
     private final List<CallLatency> besideWrites = new ArrayList<>();
+    private final List<Figure> figures = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private boolean failed;
 
@@ -46,6 +47,10 @@ public final class Results {
 
     public void add(CallLatency latency) {
         besideWrites.add(latency);
+    }
+
+    public void add(Figure figure) {
+        figures.add(figure);
     }
 
     /** Adds a note for the report's reader, such as a skipped system. */
@@ -109,6 +114,10 @@ public final class Results {
 
     public List<CallLatency> besideWrites() {
         return List.copyOf(besideWrites);
+    }
+
+    public List<Figure> figures() {
+        return List.copyOf(figures);
     }
 
     public List<String> notes() {

@@ -10,6 +10,9 @@ public final class Summary {
         if (!results.outages().isEmpty()) {
             return FailOverTable.of(results.outages()).toString();
         }
+        if (!results.figures().isEmpty()) {
+            return FigureTable.of(results.figures()).toString();
+        }
         if (!results.lifecycles().isEmpty()) {
             return new LifecycleReport(results.lifecycles()).table().toString();
         }
