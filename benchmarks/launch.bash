@@ -21,6 +21,9 @@ launch() {
 launch_with_servers() {
   local flags server_flags
   read -ra flags <<<"$1"
+  # ETCD_HOME is a directory with etcd and etcdctl. It is not passed on, because etcd reads ETCD_* as settings.
+  [[ -z ${ETCD_HOME:-} ]] || PATH=$(cd "$ETCD_HOME" && pwd):$PATH
+  unset ETCD_HOME
   cd "$ROOT"
   # The flags are split at spaces, so the path of the class archive must not include that of the checkout.
   server_flags=$(ARCHIVES=kv-server/target deploy/local/cluster jvm-flags)

@@ -1,0 +1,279 @@
+package io.balsa.benchmarks.operations.client;
+
+import static io.balsa.benchmarks.operations.client.Store.await;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.stream.Gatherers;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.cache.CuratorCache;
+import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
+import org.apache.curator.framework.recipes.locks.InterProcessLock;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessReadWriteLock;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
+import org.apache.curator.retry.RetryOneTime;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.ClientCnxnSocketNetty;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
+
+/** Uses one session: through Curator for recipes, and directly for everything else. It has neither leases nor TTLs. */
+final class CuratorStore implements Store {
+    private static final int ANY_VERSION = -1;
+    private static final int OPERATIONS_PER_MULTI = 1_000;
+
+    private final CuratorFramework client;
+    private final ZooKeeper session;
+    private volatile @Nullable String fence;
+
+    CuratorStore(Target target) throws Exception {
+        ZKClientConfig config = new ZKClientConfig();
+        if (target.authority() != null) {
+            config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
+            config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, ClientCnxnSocketNetty.class.getName());
+            config.setProperty(
+                    "zookeeper.ssl.trustStore.location", target.authority().toString());
+        }
+        client = CuratorFrameworkFactory.builder()
+                .connectString(String.join(",", target.servers()))
+                .ensembleTracker(false)
+                .sessionTimeoutMs(Math.toIntExact(TTL.toMillis()))
+                .retryPolicy(new RetryOneTime(1))
+                .zkClientConfig(config)
+                .build();
+        client.start();
+        if (!client.blockUntilConnected(Math.toIntExact(WAIT.toSeconds()), TimeUnit.SECONDS)) {
+            client.close();
+            throw new IOException("no connection to " + target.servers());
+        }
+        session = client.getZookeeperClient().getZooKeeper();
+    }
+
+    @Override
+    public void createDirectory(String directory) throws Exception {
+        client.create().idempotent().forPath(path(directory), new byte[0]);
+    }
+
+    /** Creates the lock's node beforehand, which would otherwise add five requests to the first acquisition. */
+    @Override
+    public Callable<Grant> lock(Recipe recipe, String name) throws Exception {
+        createDirectory(name);
+        return switch (recipe) {
+            case LOCK, CONFIRMED_LOCK -> acquisition(new InterProcessMutex(client, path(name)));
+            case SEMAPHORE -> acquisition(new InterProcessSemaphoreV2(client, path(name), PERMITS));
+            case READ_LOCK -> acquisition(new InterProcessReadWriteLock(client, path(name)).readLock());
+            case WRITE_LOCK -> acquisition(new InterProcessReadWriteLock(client, path(name)).writeLock());
+        };
+    }
+
+    private static Callable<Grant> acquisition(InterProcessLock lock) {
+        return () -> {
+            if (!lock.acquire(WAIT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IOException("timed out waiting for a lock");
+            }
+            return new Grant(Grant.NO_TOKEN, lock::release);
+        };
+    }
+
+    private static Callable<Grant> acquisition(InterProcessSemaphoreV2 semaphore) {
+        return () -> new Grant(
+                Grant.NO_TOKEN,
+                Objects.requireNonNull(
+                        semaphore.acquire(WAIT.toSeconds(), TimeUnit.SECONDS), "timed out waiting for a permit"));
+    }
+
+    @Override
+    public long locksHeld(String directory) throws Exception {
+        return session.getEphemerals(path(directory)).size();
+    }
+
+    @Override
+    public void create(String key, byte[] value, Put kind) throws Exception {
+        if (kind == Put.FENCED) {
+            acquireFence();
+        }
+        session.create(
+                path(key),
+                value,
+                Ids.OPEN_ACL_UNSAFE,
+                kind == Put.LEASED ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT);
+    }
+
+    private synchronized void acquireFence() throws Exception {
+        if (fence == null) {
+            fence = session.create("/fence", new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL);
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> put(String key, byte[] value, Put kind) {
+        return switch (kind) {
+            case PLAIN, LEASED ->
+                call(result -> session.setData(
+                        path(key), value, ANY_VERSION, (code, _, _, _) -> complete(result, code, true), null));
+            case FENCED ->
+                multi(List.of(
+                        Op.check(Objects.requireNonNull(fence), ANY_VERSION),
+                        Op.setData(path(key), value, ANY_VERSION)));
+            case WITH_TTL -> throw new UnsupportedOperationException(kind.name());
+        };
+    }
+
+    @Override
+    public CompletableFuture<byte[]> get(String key) {
+        session.sync(path(key), (_, _, _) -> {}, null);
+        return call(result ->
+                session.getData(path(key), false, (code, _, _, data, _) -> complete(result, code, data), null));
+    }
+
+    /** A false condition is reported as an exception. */
+    @Override
+    public CompletableFuture<Boolean> transact(String first, long overwrites, String second, byte[] value) {
+        return multi(List.of(
+                Op.setData(path(first), value, Math.toIntExact(overwrites)),
+                Op.setData(path(second), value, ANY_VERSION)));
+    }
+
+    @Override
+    public long overwrites(String key) throws Exception {
+        return session.exists(path(key), false).getVersion();
+    }
+
+    @Override
+    public CompletableFuture<?> append(String directory, byte[] value) {
+        return call(result -> session.create(
+                path(directory) + "/q",
+                value,
+                Ids.OPEN_ACL_UNSAFE,
+                CreateMode.PERSISTENT_SEQUENTIAL,
+                (code, _, _, _) -> complete(result, code, true),
+                null));
+    }
+
+    @Override
+    public void incrementByCas(String key) throws Exception {
+        while (true) {
+            Stat stat = new Stat();
+            long next = Long.parseLong(new String(session.getData(path(key), false, stat), StandardCharsets.UTF_8)) + 1;
+            try {
+                session.setData(path(key), Long.toString(next).getBytes(StandardCharsets.UTF_8), stat.getVersion());
+                return;
+            } catch (KeeperException.BadVersionException conflict) {
+                // Another client was faster.
+            }
+        }
+    }
+
+    @Override
+    public void grantAndRevokeLease() {
+        throw new UnsupportedOperationException("leases");
+    }
+
+    @Override
+    public CompletableFuture<?> createAll(List<String> keys, byte[] value) {
+        return multi(keys.stream()
+                .map(key -> Op.create(path(key), value, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT))
+                .toList());
+    }
+
+    @Override
+    public long count(String directory) throws Exception {
+        Stat stat = session.exists(path(directory), false);
+        return stat == null ? 0 : stat.getNumChildren();
+    }
+
+    @Override
+    public long list(String directory) throws Exception {
+        long bytes = 0;
+        for (List<Op> reads : forEachChild(directory, Op::getData)) {
+            for (OpResult result : session.multi(reads)) {
+                bytes += ((OpResult.GetDataResult) result).getData().length;
+            }
+        }
+        return bytes;
+    }
+
+    @Override
+    public AutoCloseable watch(String directory, IntConsumer events) throws Exception {
+        session.addWatch(
+                path(directory),
+                event -> events.accept(event.getType() == Watcher.Event.EventType.NodeCreated ? 1 : 0),
+                AddWatchMode.PERSISTENT_RECURSIVE);
+        return () -> session.removeAllWatches(path(directory), Watcher.WatcherType.Any, false);
+    }
+
+    @Override
+    public long loadCache(String directory) throws Exception {
+        CompletableFuture<Boolean> loaded = new CompletableFuture<>();
+        try (CuratorCache cache = CuratorCache.build(client, path(directory))) {
+            cache.listenable()
+                    .addListener(CuratorCacheListener.builder()
+                            .forInitialized(() -> loaded.complete(true))
+                            .build());
+            cache.start();
+            await(loaded);
+            return cache.size() - 1L; // It includes the directory.
+        }
+    }
+
+    @Override
+    public long deleteAll(String directory, int keys) throws Exception {
+        List<List<Op>> deletes = forEachChild(directory, child -> Op.delete(child, ANY_VERSION));
+        await(CompletableFuture.allOf(deletes.stream().map(this::multi).toArray(CompletableFuture<?>[]::new)));
+        return deletes.stream().mapToLong(List::size).sum();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    /** Returns an operation for each child, in groups that fit into one request. */
+    private List<List<Op>> forEachChild(String directory, Function<String, Op> operation) throws Exception {
+        return session.getChildren(path(directory), false).stream()
+                .map(child -> operation.apply(path(directory) + "/" + child))
+                .gather(Gatherers.windowFixed(OPERATIONS_PER_MULTI))
+                .toList();
+    }
+
+    private CompletableFuture<Boolean> multi(List<Op> operations) {
+        return call(result -> session.multi(operations, (code, _, _, _) -> complete(result, code, true), null));
+    }
+
+    private static <T> CompletableFuture<T> call(Consumer<CompletableFuture<T>> request) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        request.accept(result);
+        return result;
+    }
+
+    private static <T> void complete(CompletableFuture<T> result, int code, T value) {
+        if (code == Code.OK.intValue()) {
+            result.complete(value);
+        } else {
+            result.completeExceptionally(KeeperException.create(Code.get(code)));
+        }
+    }
+
+    private static String path(String name) {
+        return "/" + name;
+    }
+}
