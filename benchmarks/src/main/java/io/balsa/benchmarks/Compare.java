@@ -12,6 +12,7 @@ import io.balsa.benchmarks.driver.DriverKind;
 import io.balsa.benchmarks.driver.JarClient;
 import io.balsa.benchmarks.driver.JarClient.Setting;
 import io.balsa.benchmarks.load.Workload;
+import io.balsa.benchmarks.report.Comparison;
 import io.balsa.benchmarks.report.Machine;
 import io.balsa.benchmarks.report.Report;
 import io.balsa.benchmarks.report.Results;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         showDefaultValues = true,
         description = "Runs the same workloads against local Balsa, etcd and ZooKeeper clusters.")
-public final class Compare implements Callable<Integer> {
+public final class Compare implements Comparison {
     private static final int EXIT_FAILURE = 1;
     private static final String WATCH = "watch";
 
@@ -229,7 +229,7 @@ public final class Compare implements Callable<Integer> {
 
     private final String command;
     private final PrintStream console;
-    final Results results = new Results();
+    private final Results results = new Results();
 
     private Compare(String command, PrintStream console) {
         this.command = command;
@@ -242,10 +242,7 @@ public final class Compare implements Callable<Integer> {
 
     /** Runs the comparison and returns its exit code. */
     static int execute(PrintStream console, String... arguments) {
-        String command = "benchmarks/compare "
-                + Arrays.stream(arguments)
-                        .map(word -> word.matches("[-\\w.,=/:+]+") ? word : "'" + word + "'")
-                        .collect(Collectors.joining(" "));
+        String command = Report.command("benchmarks/compare", List.of(arguments));
         return new CommandLine(new Compare(command, console))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .execute(arguments);
@@ -258,8 +255,13 @@ public final class Compare implements Callable<Integer> {
         return compare;
     }
 
-    /** Returns why each of the systems that cannot run on this machine is unavailable. */
-    List<String> missing() {
+    @Override
+    public Results results() {
+        return results;
+    }
+
+    @Override
+    public List<String> missing() {
         return Stream.concat(
                         Stream.ofNullable(optionConflict()),
                         systemNames.stream().map(name -> missing(named(name))))
@@ -267,7 +269,8 @@ public final class Compare implements Callable<Integer> {
                 .toList();
     }
 
-    List<String> versions() {
+    @Override
+    public List<String> versions() {
         return versions(systemNames.stream().map(this::named).toList());
     }
 
@@ -526,7 +529,6 @@ public final class Compare implements Callable<Integer> {
     private String version(ServerKind servers) {
         String options = servers.options(Tuning.DEFAULT).trim();
         String tight = servers.options(Tuning.TIGHT).trim();
-        return servers.name() + " " + servers.version() + (options.isEmpty() ? "" : ", `" + options + "`")
-                + (failOvers > 0 && !tight.equals(options) ? "; tight: `" + tight + "`" : "");
+        return servers.description() + (failOvers > 0 && !tight.equals(options) ? "; tight: `" + tight + "`" : "");
     }
 }

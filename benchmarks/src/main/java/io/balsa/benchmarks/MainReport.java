@@ -2,6 +2,8 @@ package io.balsa.benchmarks;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
+import io.balsa.benchmarks.operations.Operations;
+import io.balsa.benchmarks.report.Comparison;
 import io.balsa.benchmarks.report.Machine;
 import io.balsa.benchmarks.report.Results;
 import io.balsa.benchmarks.report.Summary;
@@ -18,7 +20,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,7 +66,7 @@ public final class MainReport implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Map<Section, Compare> comparisons = new EnumMap<>(Section.class);
+        Map<Section, Comparison> comparisons = new EnumMap<>(Section.class);
         sections.forEach(section -> comparisons.put(section, comparison(section)));
         comparisons.values().forEach(compare -> problems.addAll(compare.missing()));
         if (problems.isEmpty()) {
@@ -75,19 +76,21 @@ public final class MainReport implements Callable<Integer> {
         return problems.isEmpty() ? 0 : 1;
     }
 
-    private Compare comparison(Section section) {
-        Stream<String> paths = Stream.of(
+    private Comparison comparison(Section section) {
+        List<String> arguments = new ArrayList<>(List.of(section.arguments.split(" ")));
+        arguments.addAll(List.of(
                 "--out=" + work.resolve(section.toString()),
                 "--work-dir=" + work,
-                "--balsa-jar=" + balsaJar,
                 "--balsa-java-opts",
-                balsaJavaOptions);
-        return Compare.of(
-                console,
-                Stream.concat(Stream.of(section.arguments.split(" ")), paths).toList());
+                balsaJavaOptions));
+        arguments.add(section.tool.jarOption + "=" + balsaJar);
+        return switch (section.tool) {
+            case COMPARE -> Compare.of(console, arguments);
+            case OPERATIONS -> Operations.of(console, arguments);
+        };
     }
 
-    private void measure(Map<Section, Compare> comparisons) throws IOException, InterruptedException {
+    private void measure(Map<Section, Comparison> comparisons) throws IOException, InterruptedException {
         long start = System.nanoTime();
         Files.createDirectories(out.resolve(DATA));
         List<String> machine = Machine.describe(Files.createDirectories(work));
@@ -100,13 +103,13 @@ public final class MainReport implements Callable<Integer> {
                 [column definitions](README.md#columns) and the [other reports](README.md#results).
                 """);
         Map<String, String> versions = new TreeMap<>();
-        for (Map.Entry<Section, Compare> each : comparisons.entrySet()) {
+        for (Map.Entry<Section, Comparison> each : comparisons.entrySet()) {
             Section section = each.getKey();
-            Compare compare = each.getValue();
+            Comparison compare = each.getValue();
             console.println("== " + section.title);
             compare.call();
             compare.versions().forEach(line -> versions.putIfAbsent(line.substring(0, line.indexOf(' ')), line));
-            text.append(publish(section, compare.results));
+            text.append(publish(section, compare.results()));
             Files.writeString(
                     out.resolve("RESULTS.md"),
                     text + "\n## Machine and versions\n\n" + bullets(machine) + bullets(versions.values()));
@@ -134,7 +137,7 @@ public final class MainReport implements Callable<Integer> {
             paragraphs.add("![" + section.title + "](" + DATA + section.chart + ")");
         }
         paragraphs.add(Summary.of(results).strip());
-        paragraphs.add("[All runs](" + runs + ") of `benchmarks/compare " + section.arguments + "`.");
+        paragraphs.add("[All runs](" + runs + ") of `" + section.tool.program + " " + section.arguments + "`.");
         return "\n" + String.join("\n\n", paragraphs) + "\n";
     }
 

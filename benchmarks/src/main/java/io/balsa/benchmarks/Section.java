@@ -22,6 +22,16 @@ enum Section {
                     + ",balsa-history --workloads put,get --clients 256,16,1 --settle 50 --seconds 2 --rounds 3",
             "runs.csv",
             "puts.svg"),
+    LOCKS_AND_TRANSACTIONS(
+            "Locks and transactions",
+            """
+            Each system is used through its Java client, ZooKeeper with Curator's recipes, and every result is checked
+            ([method](README.md#measure-locks-transactions-and-other-operations)). The ratio is above 1 where Balsa is better.""",
+            Tool.OPERATIONS,
+            "--rows put:256,fenced-put:256,txn:1,txn:16,txn:256,lock:1,lock:16,lock:256,one-lock:16,semaphore:16,read-lock:16,"
+                    + "read-write-lock:16 --warm-up 8 --seconds 2 --rounds 3",
+            "operations.csv",
+            ""),
     CLOUD_DISKS(
             "Cloud disks",
             "The same values, with a simulated delay of 2 ms in every flush. Half of the calls of `mix` are gets.",
@@ -61,19 +71,39 @@ enum Section {
     /** With 256 callers, ZooKeeper is slower with a delay of 1 or 3 ms, and no faster with 30 ms. */
     private static final String JAVA_CLIENTS = "--together --systems balsa,etcd,zookeeper,zookeeper-delay-12";
 
+    /** The programs that measure a section. */
+    enum Tool {
+        COMPARE("benchmarks/compare", "--balsa-jar"),
+        OPERATIONS("benchmarks/operations", "--jar");
+
+        final String program;
+        final String jarOption;
+
+        Tool(String program, String jarOption) {
+            this.program = program;
+            this.jarOption = jarOption;
+        }
+    }
+
     final String title;
     final String introduction;
-    /** The arguments of {@link Compare}. */
+    final Tool tool;
+    /** The arguments of the tool. */
     final String arguments;
-    /** The file of {@link Compare} that has the individual runs. */
+    /** The file of the tool that has the individual runs. */
     final String runs;
-    /** The chart of {@link Compare} to show; empty for none. */
+    /** The chart of the tool to show; empty for none. */
     final String chart;
 
     Section(String title, String introduction, String arguments, String runs, String chart) {
+        this(title, introduction, Tool.COMPARE, arguments + " --warm-up 1 --etcd-quota-bytes 8000000000", runs, chart);
+    }
+
+    Section(String title, String introduction, Tool tool, String arguments, String runs, String chart) {
         this.title = title;
         this.introduction = introduction;
-        this.arguments = arguments + " --warm-up 1 --etcd-quota-bytes 8000000000";
+        this.tool = tool;
+        this.arguments = arguments;
         this.runs = runs;
         this.chart = chart;
     }
