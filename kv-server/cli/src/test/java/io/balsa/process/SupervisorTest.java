@@ -261,7 +261,7 @@ final class SupervisorTest {
     @Tag("slow")
     void supervisorWarnsAndStillWaitsForDescendantsIfNativeCallsAreUnavailable() throws Exception {
         Process balsa = bash(
-                "JAVA_TOOL_OPTIONS=-Djffi.extract.dir=worker exec balsa lock $JOB -- sh -c 'sh worker a; echo finished'");
+                "JAVA_TOOL_OPTIONS=-Djdk.internal.foreign.CABI=UNSUPPORTED exec balsa lock $JOB -- sh -c 'sh worker a; echo finished'");
         awaitOutput("a runs", "gets no process group");
         signal("TERM", balsa);
         awaitOutput("a got TERM", "holding the lock until");

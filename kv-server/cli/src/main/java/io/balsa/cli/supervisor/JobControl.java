@@ -46,8 +46,8 @@ final class JobControl implements AutoCloseable {
 
     void starting(int group) {
         if (ownGroup == ProcessHandle.current().pid()
-                && libc.isatty(0) == 1
-                && libc.isatty(1) == 1
+                && libc.call("isatty", 0) == 1
+                && libc.call("isatty", 1) == 1
                 && isInForeground()) {
             lend(group);
         }
@@ -118,13 +118,13 @@ final class JobControl implements AutoCloseable {
 
     private void lend(int group) {
         isLent = true;
-        posix.ignoring(SIGTTOU, () -> libc.tcsetpgrp(terminal, group));
+        posix.ignoring(SIGTTOU, () -> libc.call("tcsetpgrp", terminal, group));
     }
 
     /** Makes this process's group the terminal's foreground group again, if the job is in the foreground. */
     private void reclaim() {
         if (isJobInForeground()) {
-            posix.ignoring(SIGTTOU, () -> libc.tcsetpgrp(terminal, ownGroup));
+            posix.ignoring(SIGTTOU, () -> libc.call("tcsetpgrp", terminal, ownGroup));
         }
         isLent = false;
     }
@@ -133,7 +133,7 @@ final class JobControl implements AutoCloseable {
     public void close() {
         if (hasTerminal()) {
             reclaim();
-            libc.close(terminal);
+            libc.call("close", terminal);
         }
     }
 }

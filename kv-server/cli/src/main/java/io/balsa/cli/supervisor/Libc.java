@@ -1,59 +1,110 @@
 package io.balsa.cli.supervisor;
 
-import jnr.ffi.Pointer;
-import jnr.ffi.types.intptr_t;
-import org.jspecify.annotations.Nullable;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-/** The C functions for which Java has no equivalent. Public because jnr-ffi implements it in another class loader. */
-public interface Libc {
-    int posix_spawnp(int[] pid, Pointer file, Pointer actions, Pointer attributes, Pointer argv, Pointer envp);
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
+import java.util.Arrays;
 
-    int posix_spawn_file_actions_init(Pointer actions);
+/**
+ * The C functions for which Java has no equivalent. Not thread-safe.
+ *
+ * <p>The JVM generates code for each distinct signature, which delays a command's start. All functions therefore share
+ * one signature. On 64-bit systems, integers and pointers are passed in the same registers, and a function ignores the
+ * registers that it does not need.
+ */
+@SuppressWarnings("restricted") // The jar's manifest enables native access.
+final class Libc {
+    private static final int ARGUMENTS_MAX = 6;
 
-    int posix_spawn_file_actions_adddup2(Pointer actions, int from, int to);
+    private final SymbolLookup functions;
+    private final MethodHandle downcall;
+    private final MemorySegment errno;
 
-    int posix_spawn_file_actions_addclose(Pointer actions, int descriptor);
+    /** @throws IOException if this JVM cannot call C functions */
+    Libc() throws IOException {
+        if (ADDRESS.byteSize() != Long.BYTES) {
+            throw new IOException("this is not a 64-bit JVM");
+        }
+        try {
+            Linker linker = Linker.nativeLinker();
+            functions = linker.defaultLookup();
+            downcall = linker.downcallHandle(
+                    FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                    Linker.Option.captureCallState("errno"));
+        } catch (UnsupportedOperationException | IllegalCallerException | LinkageError failed) {
+            throw new IOException("this JVM does not allow native calls", failed);
+        }
+        errno = Arena.global().allocate(Linker.Option.captureStateLayout());
+    }
 
-    int posix_spawn_file_actions_destroy(Pointer actions);
+    /**
+     * Calls a function that takes integers and addresses, and returns an {@code int}. Variadic arguments work only on
+     * Linux.
+     */
+    int call(String function, long... arguments) {
+        return (int) invoke(function, arguments);
+    }
 
-    int posix_spawnattr_init(Pointer attributes);
+    private long invoke(String function, long... arguments) {
+        long[] all = Arrays.copyOf(arguments, ARGUMENTS_MAX);
+        MemorySegment address = functions.findOrThrow(function);
+        try {
+            return (long) downcall.invokeExact(address, errno, all[0], all[1], all[2], all[3], all[4], all[5]);
+        } catch (RuntimeException | Error unchecked) {
+            throw unchecked;
+        } catch (Throwable impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
 
-    int posix_spawnattr_setflags(Pointer attributes, short flags);
+    /** Returns the error number of the last call. */
+    int errno() {
+        return errno.toArray(JAVA_INT)[0];
+    }
 
-    int posix_spawnattr_setpgroup(Pointer attributes, int group);
+    /** Waits for a child, and stores its status in the array's first element. */
+    int waitpid(int pid, int[] status, int options) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment result = arena.allocate(JAVA_INT);
+            int child = call("waitpid", pid, result.address(), options);
+            status[0] = result.toArray(JAVA_INT)[0];
+            return child;
+        }
+    }
 
-    int posix_spawnattr_setsigmask(Pointer attributes, Pointer signals);
+    int getpgid(int pid) {
+        return call("getpgid", pid);
+    }
 
-    int posix_spawnattr_destroy(Pointer attributes);
+    int getsid(int pid) {
+        return call("getsid", pid);
+    }
 
-    int waitpid(int pid, int[] status, int options);
+    int kill(int pid, int signal) {
+        return call("kill", pid, signal);
+    }
 
-    int getpgid(int pid);
+    int open(String path, int flags) {
+        try (Arena arena = Arena.ofConfined()) {
+            return call("open", arena.allocateFrom(path).address(), flags);
+        }
+    }
 
-    int getsid(int pid);
+    int tcgetpgrp(int terminal) {
+        return call("tcgetpgrp", terminal);
+    }
 
-    /** Linux only. */
-    int prctl(int option, @intptr_t long value);
-
-    int kill(int pid, int signal);
-
-    int raise(int signal);
-
-    Pointer signal(int signal, @intptr_t long disposition);
-
-    int sigaction(int signal, @Nullable Pointer action, @Nullable Pointer previous);
-
-    int pipe(int[] descriptors);
-
-    int open(String path, int flags);
-
-    int close(int descriptor);
-
-    int isatty(int descriptor);
-
-    int tcgetpgrp(int terminal);
-
-    int tcsetpgrp(int terminal, int group);
-
-    String strerror(int error);
+    String strerror(int error) {
+        return MemorySegment.ofAddress(invoke("strerror", error))
+                .reinterpret(Integer.MAX_VALUE)
+                .getString(0);
+    }
 }

@@ -1,24 +1,24 @@
 package io.balsa.cli.supervisor;
 
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static jnr.constants.platform.Signal.SIGKILL;
 
 import io.balsa.base.platform.Platform;
 import java.io.IOException;
-import java.lang.ref.Reference;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import jnr.constants.platform.Errno;
 import jnr.constants.platform.Signal;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Memory;
-import jnr.ffi.Pointer;
 
 /** Process groups and signal dispositions on Linux and macOS. The numeric constants in this package are the same on both. */
 final class Posix {
     static final String SHELL = "/bin/sh";
 
     private static final int PR_SET_CHILD_SUBREAPER = 36;
+    private static final int EPERM = 1;
     private static final int WNOHANG = 1;
+    private static final long NULL = 0;
     private static final long SIG_DFL = 0;
     private static final long SIG_IGN = 1;
 
@@ -29,7 +29,6 @@ final class Posix {
     private static final int STRUCT_BYTES = 1024;
 
     final Libc libc;
-    private final jnr.ffi.Runtime runtime;
 
     /**
      * Loads the C library. On Linux, this process adopts its orphaned descendants from now on, so that it can find and reap them.
@@ -43,30 +42,15 @@ final class Posix {
         if (!Files.isExecutable(Path.of(SHELL))) {
             throw new IOException(SHELL + " is missing");
         }
-        try {
-            libc = LibraryLoader.create(Libc.class)
-                    .failImmediately()
-                    .load(jnr.ffi.Platform.getNativePlatform().getStandardCLibraryName());
-            runtime = jnr.ffi.Runtime.getRuntime(libc);
-            if (Platform.CURRENT.adoptsOrphans()) {
-                libc.prctl(PR_SET_CHILD_SUBREAPER, 1);
-            }
-        } catch (LinkageError failed) {
-            throw new IOException("cannot load a native library from " + System.getProperty("java.io.tmpdir"), failed);
+        libc = new Libc();
+        if (Platform.CURRENT.adoptsOrphans()) {
+            libc.call("prctl", PR_SET_CHILD_SUBREAPER, 1);
         }
     }
 
-    /** Returns zeroed native memory, which is freed when the pointer becomes unreachable. */
-    Pointer allocate(int bytes) {
-        return Memory.allocateDirect(runtime, bytes, true);
-    }
-
-    Pointer struct() {
-        return allocate(STRUCT_BYTES);
-    }
-
-    int addressSize() {
-        return runtime.addressSize();
+    /** Returns zeroed memory for an opaque C structure. */
+    static MemorySegment struct(Arena arena) {
+        return arena.allocate(STRUCT_BYTES, Long.BYTES);
     }
 
     void signalGroup(int group, Signal signal) {
@@ -74,7 +58,7 @@ final class Posix {
     }
 
     boolean groupExists(int group) {
-        return libc.kill(-group, 0) == 0 || runtime.getLastError() == Errno.EPERM.intValue();
+        return libc.kill(-group, 0) == 0 || libc.errno() == EPERM;
     }
 
     /**
@@ -95,14 +79,16 @@ final class Posix {
     }
 
     boolean isIgnored(Signal signal) {
-        Pointer action = struct();
-        libc.sigaction(signal.intValue(), null, action);
-        return action.getAddress(0) == SIG_IGN;
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment action = struct(arena);
+            libc.call("sigaction", signal.intValue(), NULL, action.address());
+            return action.toArray(JAVA_LONG)[0] == SIG_IGN;
+        }
     }
 
     /** Takes the signal's default action. For a stop signal, returns when this process is continued. */
     void raise(Signal signal) {
-        with(signal, SIG_DFL, () -> libc.raise(signal.intValue()));
+        with(signal, SIG_DFL, () -> libc.call("raise", signal.intValue()));
     }
 
     /** Signals the other processes of this process's group: a calling script, or the rest of a pipeline. */
@@ -115,14 +101,15 @@ final class Posix {
     }
 
     private void with(Signal signal, long disposition, Runnable task) {
-        Pointer previous = struct();
-        libc.sigaction(signal.intValue(), null, previous);
-        libc.signal(signal.intValue(), disposition);
-        try {
-            task.run();
-        } finally {
-            libc.sigaction(signal.intValue(), previous, null);
-            Reference.reachabilityFence(previous);
+        try (Arena arena = Arena.ofConfined()) {
+            long previous = struct(arena).address();
+            libc.call("sigaction", signal.intValue(), NULL, previous);
+            libc.call("signal", signal.intValue(), disposition);
+            try {
+                task.run();
+            } finally {
+                libc.call("sigaction", signal.intValue(), previous, NULL);
+            }
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.balsa.cli.supervisor;
 
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -94,7 +94,8 @@ final class Watchdog implements AutoCloseable {
     }
 
     private static String seconds(long nanos) {
-        return String.format(Locale.ROOT, "%.3f", Math.max(0, nanos) / 1e9);
+        // String.format would load the locale data, which delays the command's start.
+        return BigDecimal.valueOf(Math.round(Math.max(0, nanos) / 1e6), 3).toPlainString();
     }
 
     boolean mayHaveFired() {
