@@ -4058,6 +4058,16 @@ components:
             lease: {description: The ID of the lease that the key is attached to., type: integer, format: int64, minimum: 1}
             ttl: {$ref: '#/components/schemas/Ttl'}
             grant: {$ref: '#/components/schemas/Ttl'}
+        unlock:
+          description: |
+            Removes the holder or a waiter from a lock's queue, at most once per branch. The transaction fails with 409 `fence_lost`
+            if there is no such entry, and with 412 `precondition_failed` if keys are attached to its lease.
+          type: object
+          additionalProperties: false
+          required: [lock, fence]
+          properties:
+            lock: {type: string, minLength: 1}
+            fence: {description: The lease ID of the entry., type: integer, format: int64, minimum: 0}
         get: {$ref: '#/components/schemas/TxnKey'}
         incr:
           type: object

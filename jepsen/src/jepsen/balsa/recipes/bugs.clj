@@ -54,9 +54,9 @@
    [["client/internal/recipe/Participants.java" "count(keyPrefix(), count)" "count(keyPrefix(), count + 1)"]]
 
    "a new reader overlooks the writers in the queue"
-   [["client/internal/recipe/ReadWriteQueue.java"
-     "queueValues(queueLock.name(), entry,"
-     "queueValues(entry == 0 ? \"unused\" : queueLock.name(), entry,"]]
+   [["client/internal/recipe/PermitAttempt.java"
+     "queueValues(queue.lock().name(),"
+     "queueValues(entry == null ? \"unused\" : queue.lock().name(),"]]
 
    "an interrupted waiter blocks the semaphore"
    [["client/internal/recipe/SemaphoreQueue.java"

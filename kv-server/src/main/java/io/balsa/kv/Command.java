@@ -426,7 +426,7 @@ public sealed interface Command
                     version = Math.max(version, get.read().range().commandVersion());
                 } else if (operation instanceof TxnOperation.DeleteRange delete) {
                     version = Math.max(version, delete.range().commandVersion());
-                } else if (operation instanceof TxnOperation.Append) {
+                } else if (operation instanceof TxnOperation.Append || operation instanceof TxnOperation.Unlock) {
                     version = Math.max(version, CommandVersions.TXN_LOCKS);
                 } else {
                     version = Math.max(
@@ -437,8 +437,12 @@ public sealed interface Command
         }
 
         private static boolean attachesLease(List<TxnOperation> operations) {
-            return operations.stream()
-                    .anyMatch(operation -> operation instanceof TxnOperation.Put put && put.lease() != 0);
+            for (TxnOperation operation : operations) {
+                if (operation instanceof TxnOperation.Put put && put.lease() != 0) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         @Override

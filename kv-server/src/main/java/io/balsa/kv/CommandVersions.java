@@ -74,7 +74,7 @@ public final class CommandVersions {
     /** {@link LeaseCommand.KeepAliveAll}. */
     public static final int COMBINED_RENEWALS = 11;
 
-    /** Appends in transactions, and conditions on locks and on the number of keys. */
+    /** Appends and releases in transactions, and conditions on locks and on the number of keys. */
     public static final int TXN_LOCKS = 11;
 
     /**

@@ -25,6 +25,7 @@ public sealed interface TxnOperation {
     default boolean hasOneKey() {
         return this instanceof SingleKey
                 || this instanceof Append
+                || this instanceof Unlock
                 || (this instanceof GetRange get && get.read().range().singleKey() != null)
                 || (this instanceof DeleteRange delete && delete.range().singleKey() != null);
     }
@@ -180,6 +181,32 @@ public sealed interface TxnOperation {
         }
     }
 
+    /**
+     * Removes the holder or a waiter from a lock's queue, and revokes its lease. The transaction is rejected with
+     * {@link Outcome.FenceLost} if there is no such entry. It is rejected with {@link Outcome.PreconditionFailed} if the
+     * lease has or would get keys, or if this is its second release.
+     */
+    record Unlock(Key name, long fence) implements TxnOperation {
+        public Unlock {
+            LeaseCommand.checkLock(name);
+        }
+
+        @Override
+        public <R> R accept(Handler<R> handler) {
+            return handler.onUnlock(this);
+        }
+
+        @Override
+        public boolean writes() {
+            return true;
+        }
+
+        @Override
+        public boolean mayGrowState() {
+            return false;
+        }
+    }
+
     /** Reads or counts the keys of a range. */
     record GetRange(RangeRead read) implements TxnOperation {
         @Override
@@ -246,6 +273,8 @@ public sealed interface TxnOperation {
         R onUpdate(Update update);
 
         R onAppend(Append append);
+
+        R onUnlock(Unlock unlock);
 
         R onGetRange(GetRange get);
 

@@ -174,7 +174,10 @@ public final class RandomCommands {
         for (int left = random.nextInt(6); left > 0; left--) {
             Key key = keyOrCounter();
             TxnOperation operation = switch (random.nextInt(6)) {
-                case 5 -> appendInTransaction(revision);
+                case 5 ->
+                    random.nextInt(3) == 0
+                            ? new TxnOperation.Unlock(lock(), lease(revision))
+                            : appendInTransaction(revision);
                 case 0 -> new TxnOperation.Put(key, value(), random.nextInt(3) == 0 ? lease(revision) : 0);
                 case 1 -> new TxnOperation.Delete(key);
                 case 2 ->

@@ -96,19 +96,20 @@ final class PermitContender {
     private void read(long entry) {
         workload.countAppend();
         long sentMicros = simulation.scheduler.nowMicros();
+        TxnOperation append =
+                new TxnOperation.Append(new Command.Append(PREFIX, value()), 0, TTL_MILLIS, random.nextBoolean());
         Command.Txn txn = new Command.Txn(
                 List.of(
                         new TxnCondition.QueueValuesAre(LOCK, entry, value()),
                         new TxnCondition.CompareCount(PERMITS, TxnCondition.Relation.LESS, PermitWorkload.READERS_MAX)),
-                List.of(new TxnOperation.Append(
-                        new Command.Append(PREFIX, value()), 0, TTL_MILLIS, random.nextBoolean())),
+                entry == 0 ? List.of(append) : List.of(append, new TxnOperation.Unlock(LOCK, entry)),
                 List.of());
         caller.write(
                 txn,
                 outcome -> {
                     if (outcome instanceof Outcome.Transacted done && done.succeeded()) {
                         simulation.count(entry == 0 ? "permit taken with one commit" : "permit taken from the queue");
-                        hold(done.revision(), sentMicros, entry);
+                        hold(done.revision(), sentMicros);
                     } else if (entry == 0) {
                         queue(LockWait.SHARED, this::read);
                     } else {
@@ -127,7 +128,7 @@ final class PermitContender {
                 outcome -> {
                     if (outcome instanceof Outcome.Transacted done && done.succeeded()) {
                         simulation.count("write lock taken");
-                        hold(entry, sentMicros, 0);
+                        hold(entry, sentMicros);
                     } else if (random.nextBoolean() && !simulation.healed()) {
                         later(() -> write(entry, sentMicros));
                     } else {
@@ -137,12 +138,12 @@ final class PermitContender {
                 this::start);
     }
 
-    private void hold(long lease, long sentMicros, long entryToLeave) {
+    private void hold(long lease, long sentMicros) {
         heldUntilMicros = sentMicros + TTL_MILLIS * 2_000 / 3;
         if (holds()) {
             workload.check();
         }
-        Runnable use = () -> later(() -> {
+        later(() -> {
             heldUntilMicros = 0;
             if (random.nextInt(8) == 0) {
                 start();
@@ -150,11 +151,6 @@ final class PermitContender {
                 release(lease);
             }
         });
-        if (entryToLeave == 0) {
-            use.run();
-        } else {
-            caller.write(new LeaseCommand.Revoke(entryToLeave), _ -> use.run(), use);
-        }
     }
 
     private void release(long lease) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *                     name with a colon or space, and any key above 480 bytes or range bound above 481 bytes
  *                  8: kinds 44 to 47
  *                  9: kind 48
- *                  11: a Txn with an append, or with a condition on a lock or a count
+ *                  11: a Txn with an append or a release, or with a condition on a lock or a count
  *
  *   body           kind:1 = 1  Put          precondition | flags:1 | keyLength:2 | key | valueLength:4 | value
  *                  kind:1 = 2  Delete       precondition | flags:1 | keyLength:2 | key

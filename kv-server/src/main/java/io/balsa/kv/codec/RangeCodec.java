@@ -29,6 +29,7 @@ import java.nio.ByteBuffer;
  *                     kind:1 = 4  Nested         transaction
  *                     kind:1 = 5  Append         prefixLength:2 | prefix | valueLength:4 | value
  *                                                | lease:8 | ttlMillis:8 | isGranted:1
+ *                     kind:1 = 6  Unlock         nameLength:2 | name | fence:8
  *
  *   range       startLength:2 | start | hasEnd:1 [ | endLength:2 | end ]
  * </pre>
@@ -45,6 +46,7 @@ final class RangeCodec {
     private static final byte GET_RANGE = 3;
     private static final byte NESTED = 4;
     private static final byte APPEND = 5;
+    private static final byte UNLOCK = 6;
 
     private static final int HEAD_BYTES = 3;
 
@@ -144,6 +146,9 @@ final class RangeCodec {
                     + append.append().prefix().length()
                     + append.append().value().remaining();
         }
+        if (operation instanceof TxnOperation.Unlock unlock) {
+            return HEAD_BYTES + 10L + unlock.name().length();
+        }
         return HEAD_BYTES + TxnCodec.bytes(((TxnOperation.Nested) operation).txn());
     }
 
@@ -163,6 +168,11 @@ final class RangeCodec {
         TxnCodec.writeKey(append.append().prefix(), begin(APPEND, out));
         TxnCodec.writeValue(append.append().value(), out);
         return out.putLong(append.lease()).putLong(append.ttlMillis()).put(flag(append.isGranted()));
+    }
+
+    static ByteBuffer write(TxnOperation.Unlock unlock, ByteBuffer out) {
+        TxnCodec.writeKey(unlock.name(), begin(UNLOCK, out));
+        return out.putLong(unlock.fence());
     }
 
     static ByteBuffer write(TxnOperation.DeleteRange delete, ByteBuffer out) {
@@ -212,6 +222,7 @@ final class RangeCodec {
                         in.getLong(),
                         in.getLong(),
                         CommandCodec.readFlag(in, "isGranted"));
+            case UNLOCK -> new TxnOperation.Unlock(CommandCodec.readKey(in), in.getLong());
             case NESTED -> {
                 if (depth >= Command.Txn.DEPTH_MAX) {
                     throw new MalformedCommandException("transactions are nested too deeply");

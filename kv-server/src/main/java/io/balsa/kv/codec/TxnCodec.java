@@ -166,6 +166,11 @@ final class TxnCodec {
         }
 
         @Override
+        public ByteBuffer onUnlock(TxnOperation.Unlock unlock) {
+            return RangeCodec.write(unlock, out);
+        }
+
+        @Override
         public ByteBuffer onGetRange(TxnOperation.GetRange get) {
             return RangeCodec.write(get.read(), out);
         }

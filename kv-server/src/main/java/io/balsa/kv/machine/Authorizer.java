@@ -155,6 +155,9 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
         if (operation instanceof TxnOperation.Append append) {
             return onAppend(append.append()) && (append.lease() == 0 || mayAttachTo(append.lease()));
         }
+        if (operation instanceof TxnOperation.Unlock unlock) {
+            return isPermitted(Role.Permission.LOCK, unlock.name()) && mayRenewOrRevoke(unlock.fence());
+        }
         Key key = ((TxnOperation.SingleKey) operation).key();
         if (operation instanceof TxnOperation.Update update) {
             Long lease = update.lease();

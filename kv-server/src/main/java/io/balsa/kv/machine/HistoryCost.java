@@ -39,8 +39,13 @@ public final class HistoryCost {
     }
 
     private static boolean mayExceedLimit(List<TxnOperation> branch) {
-        return branch.stream().anyMatch(TxnOperation.DeleteRange.class::isInstance)
-                || branch.stream().filter(TxnOperation::writes).count() > SAFE_KEYS;
+        int writes = 0;
+        for (TxnOperation operation : branch) {
+            if (operation instanceof TxnOperation.DeleteRange || (operation.writes() && ++writes > SAFE_KEYS)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the size of the change that deletes a key. */

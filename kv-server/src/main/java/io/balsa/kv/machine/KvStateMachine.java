@@ -444,7 +444,7 @@ public final class KvStateMachine {
 
         @Override
         public Outcome onTxn(Command.Txn txn) {
-            return transactions.commit(txn, owner());
+            return transactions.commit(txn, owner(), lease -> onLease(new LeaseCommand.Revoke(lease)));
         }
 
         @Override

@@ -113,6 +113,9 @@ public final class RenewalForecast {
         }
         Command inner = command.unwrapped();
         Credential caller = command instanceof Command.Authenticated by ? by.caller() : Credential.ANONYMOUS;
+        if (inner instanceof Command.Txn txn) {
+            noteReleases(txn);
+        }
         if (inner.isRenewal() && CommandCodec.idempotencyKey(encoded) != null) {
             return null; // The outcome may be that of another command.
         } else if (inner instanceof LeaseCommand.KeepAlive renewal) {
@@ -123,9 +126,7 @@ public final class RenewalForecast {
             boolean hasBegun = !pending.isEmpty() && isApplied(examinedIndex - 1);
             clock += hasBegun ? 0 : elapsed.millis();
         } else if (inner instanceof LeaseCommand.Revoke revoke) {
-            Effects revoked = change(revoke.lease());
-            revoked.revokeIndex = examinedIndex;
-            revoked.renewedDeadline = 0; // An etcd client may grant another lease with this ID.
+            noteRevocation(revoke.lease());
         } else if (inner instanceof LeaseCommand.StepDown stepDown) {
             change(stepDown.fence()).revokeIndex = examinedIndex;
         } else if (inner instanceof AccessCommand) {
@@ -134,6 +135,22 @@ public final class RenewalForecast {
             noteAttachments(by.command(), caller);
         }
         return null;
+    }
+
+    private void noteRevocation(long lease) {
+        Effects revoked = change(lease);
+        revoked.revokeIndex = examinedIndex;
+        revoked.renewedDeadline = 0; // An etcd client may grant another lease with this ID.
+    }
+
+    private void noteReleases(Command.Txn txn) {
+        txn.operations().forEach(operation -> {
+            if (operation instanceof TxnOperation.Unlock unlock) {
+                noteRevocation(unlock.fence());
+            } else if (operation instanceof TxnOperation.Nested nested) {
+                noteReleases(nested.txn());
+            }
+        });
     }
 
     private @Nullable Outcome renewAll(Credential caller, LeaseCommand.KeepAliveAll renewals) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +47,8 @@ final class Transactions {
         this.revision = revision;
     }
 
-    /** Executes a transaction. {@code owner} owns a lease that it creates. */
-    Outcome commit(Command.Txn txn, @Nullable String owner) {
+    /** Executes a transaction. {@code owner} owns a lease that it creates, and {@code revoke} ends one that it releases. */
+    Outcome commit(Command.Txn txn, @Nullable String owner, LongConsumer revoke) {
         if (txn.mayCreateLease()) {
             leases.skipIdsInUse(revision);
         }
@@ -55,6 +56,7 @@ final class Transactions {
         TxnResult.Nested result;
         try {
             result = draft.run(txn);
+            draft.checkRelease();
         } catch (RejectedException rejected) {
             return rejected.outcome;
         }
@@ -72,6 +74,9 @@ final class Transactions {
                 draft.changed,
                 txn.usesRanges() ? draft.order : draft.changed.keySet(),
                 newLease == null ? null : newLease.ownKey());
+        if (draft.released != null) {
+            revoke.accept(draft.released.id());
+        }
         return new Outcome.Transacted(revision.last(), result.succeeded(), result.results());
     }
 
@@ -87,6 +92,7 @@ final class Transactions {
         private final TxnRanges ranges = new TxnRanges(state, keys, history, revision.last());
         private final List<Key> appended = new ArrayList<>();
         private @Nullable StoredLease newLease;
+        private @Nullable StoredLease released;
         private long resultBytes;
 
         /**
@@ -183,6 +189,30 @@ final class Transactions {
             write(key, null, append.append().value(), ttlMillis == 0 ? append.lease() : next);
             appended.add(key);
             return new TxnResult.Written(1, next);
+        }
+
+        @Override
+        public TxnResult onUnlock(TxnOperation.Unlock unlock) {
+            StoredLease lease = leases.find(unlock.fence());
+            StoredLease.QueueEntry entry = lease == null ? null : lease.queueEntry();
+            if (entry == null || !entry.name().equals(unlock.name())) {
+                throw new RejectedException(new Outcome.FenceLost(revision.last(), locks.holder(unlock.name())));
+            }
+            if (released != null) {
+                throw new RejectedException(new Outcome.PreconditionFailed(revision.last(), 0));
+            }
+            released = lease;
+            return new TxnResult.Deleted(0);
+        }
+
+        /** The keys of a released lease would be deleted, and a revision cannot change a key twice. */
+        void checkRelease() {
+            StoredLease lease = released;
+            if (lease != null
+                    && (lease.totalKeys() > 0
+                            || changed.values().stream().anyMatch(key -> key != null && key.lease() == lease.id()))) {
+                throw new RejectedException(new Outcome.PreconditionFailed(revision.last(), 0));
+            }
         }
 
         @Override

@@ -102,6 +102,7 @@ class EveryCommandTest {
                 new TxnOperation.Update(KEY, VALUE, 7L, true),
                 new TxnOperation.GetRange(new RangeRead(RANGE, 0, RangeRead.Content.KEYS)),
                 new TxnOperation.DeleteRange(RANGE, true),
+                new TxnOperation.Unlock(KEY, 7),
                 new TxnOperation.Append(new Command.Append(KEY, VALUE), 0, 1_000, true),
                 new TxnOperation.Nested(txn(new TxnOperation.Get(KEY))));
         for (TxnOperation operation : covering(TxnOperation.class, samples)) {

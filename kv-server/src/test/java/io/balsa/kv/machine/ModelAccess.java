@@ -246,6 +246,13 @@ final class ModelAccess {
                     leases);
             return;
         }
+        if (operation instanceof TxnOperation.Unlock unlock) {
+            collectRequirements(
+                    new Command.Fenced(unlock.name(), unlock.fence(), new LeaseCommand.Revoke(unlock.fence())),
+                    requirements,
+                    leases);
+            return;
+        }
         KeyRange key = operation instanceof TxnOperation.GetRange get
                 ? get.read().range()
                 : operation instanceof TxnOperation.DeleteRange delete

@@ -282,6 +282,7 @@ final class ModelStore {
     private Outcome transact(Command.Txn txn) {
         Transaction transaction = new Transaction();
         TxnResult.Nested result = transaction.run(txn);
+        transaction.checkRelease();
         Outcome rejection = transaction.rejection != null ? transaction.rejection : transaction.unreadable;
         if (rejection == null && access.isVersion5() && overfillsALease(transaction.before)) {
             rejection = new Outcome.LeasesFull(revision, limits.keysPerLease(), true);
@@ -296,7 +297,10 @@ final class ModelStore {
         } else if (leased != null) {
             leases.addKeyTtl(revision + 1, leased.ttlMillis());
         }
-        revision += keys.equals(transaction.before) ? 0 : 1;
+        if (transaction.released != 0) {
+            leases.apply(new LeaseCommand.Revoke(transaction.released), revision, this::endRevision);
+        }
+        revision += keys.equals(transaction.before) && transaction.released == 0 ? 0 : 1;
         return new Outcome.Transacted(revision, result.succeeded(), result.results());
     }
 
@@ -313,6 +317,7 @@ final class ModelStore {
         Outcome unreadable;
 
         TxnOperation.@Nullable Append withNewLease;
+        long released;
 
         private final Map<Key, KeyValue> appended = new HashMap<>();
         private long resultBytes;
@@ -387,6 +392,24 @@ final class ModelStore {
             withNewLease = addsLease ? append : withNewLease;
             appended.put(key, replace(null, key, append.append().value(), addsLease ? revision + 1 : append.lease()));
             return new TxnResult.Written(1, revision + 1);
+        }
+
+        @Override
+        public TxnResult onUnlock(TxnOperation.Unlock unlock) {
+            if (!unlock.name().equals(leases.lockOf(unlock.fence()))) {
+                return reject(new Outcome.FenceLost(revision, leases.holder(unlock.name())));
+            }
+            if (released != 0) {
+                return reject(new Outcome.PreconditionFailed(revision, 0));
+            }
+            released = unlock.fence();
+            return new TxnResult.Deleted(0);
+        }
+
+        void checkRelease() {
+            if (released != 0 && leases.attached(released, before) + leases.attached(released, keys) > 0) {
+                reject(new Outcome.PreconditionFailed(revision, 0));
+            }
         }
 
         @Override

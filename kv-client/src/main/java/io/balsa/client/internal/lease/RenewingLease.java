@@ -466,6 +466,11 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         lose(why);
     }
 
+    /** Notes that a request of this client may end the lease, so that a renewal which notices that first logs no loss. */
+    public synchronized void expectEnd() {
+        isGivenUp = true;
+    }
+
     synchronized boolean isGivenUp() {
         return isGivenUp;
     }

@@ -106,7 +106,7 @@ public final class TxnResponse implements Responses.FieldReader {
                         numbers.need("version"),
                         numbers.need("createRevision"),
                         numbers.need("modRevision"));
-            case DELETE -> numbers.need("deleted") > 0;
+            case DELETE, UNLOCK -> numbers.need("deleted") > 0;
             case DELETE_PREFIX -> numbers.need("deleted");
             default -> numbers.need("value");
         };

@@ -20,6 +20,7 @@ public final class TxnStep {
         GET("get", Optional.class),
         INCREMENT("incr", Long.class),
         APPEND("append", AppendResult.class),
+        UNLOCK("unlock", Boolean.class),
         LIST("list", TxnList.class),
         DELETE_PREFIX("delete", Long.class);
 
@@ -35,7 +36,7 @@ public final class TxnStep {
     public final Kind kind;
     private final Key key;
     private final byte @Nullable [] value;
-    /** The amount of an increment, or the limit of a list. */
+    /** The amount of an increment, the limit of a list, or the fencing token of a release. */
     private final long by;
     /** The lease of a put or an append, or null if the key does not expire. */
     private final @Nullable Lifetime lifetime;
@@ -54,6 +55,10 @@ public final class TxnStep {
 
     public static TxnStep append(Key prefix, byte[] value, @Nullable Lifetime lifetime) {
         return new TxnStep(Kind.APPEND, prefix, value, 0, lifetime);
+    }
+
+    public static TxnStep unlock(String lock, long fence) {
+        return new TxnStep(Kind.UNLOCK, Key.of(lock), null, fence, null);
     }
 
     public static TxnStep increment(Key key, long by) {
@@ -85,9 +90,11 @@ public final class TxnStep {
         out.raw("{\"")
                 .raw(kind.field)
                 .raw(
-                        kind == Kind.LIST || kind == Kind.DELETE_PREFIX || kind == Kind.APPEND
-                                ? "\":{\"prefix\":"
-                                : "\":{\"key\":");
+                        switch (kind) {
+                            case LIST, DELETE_PREFIX, APPEND -> "\":{\"prefix\":";
+                            case UNLOCK -> "\":{\"lock\":";
+                            default -> "\":{\"key\":";
+                        });
         out.key(key.bytes());
         if (value != null) {
             out.value(value);
@@ -95,8 +102,8 @@ public final class TxnStep {
         if (lifetime != null) {
             lifetime.writeTo(out);
         }
-        if (kind == Kind.INCREMENT) {
-            out.raw(",\"by\":").raw(String.valueOf(by));
+        if (kind == Kind.INCREMENT || kind == Kind.UNLOCK) {
+            out.raw(kind == Kind.UNLOCK ? ",\"fence\":" : ",\"by\":").raw(String.valueOf(by));
         }
         if (kind == Kind.LIST && by > 0) {
             out.raw(",\"limit\":").raw(String.valueOf(by));

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.recipe;
 
 import io.balsa.client.AppendResult;
+import io.balsa.client.Held;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Lease;
@@ -13,6 +14,7 @@ import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.lease.LeaseRequest;
 import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lock.HeldLock;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.TxnComparison;
@@ -21,13 +23,17 @@ import io.balsa.client.internal.protocol.TxnStep;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.request.TxnCalls;
 import io.balsa.client.internal.support.TimeLimit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a permit with one transaction, which tests whether it is the caller's turn, and appends a key with a new lease. */
+/**
+ * Takes a permit with one transaction, which tests whether it is the caller's turn, appends a key with a new lease, and
+ * leaves the queue.
+ */
 final class PermitAttempt {
     /** The servers cannot run the transaction: one is not upgraded yet, or there are too many keys to count. */
     private static final Set<String> UNSUPPORTED = Set.of("bad_request", "not_known_to_all", "too_large");
@@ -35,29 +41,46 @@ final class PermitAttempt {
     private final ClientParts parts;
     private final LockSpec lock;
     private final Participants permits;
+    private final @Nullable RenewingLease entry;
     private final TxnRequest txn;
     /** The first key with the permits' prefix, if the transaction has listed one. */
     private volatile List<KeyValue> first = List.of();
 
     private boolean isSupported = true;
 
-    private PermitAttempt(PermitQueue queue, List<TxnComparison> conditions, List<TxnStep> reads) {
+    private PermitAttempt(
+            PermitQueue queue, @Nullable Held entry, List<TxnComparison> conditions, List<TxnStep> reads) {
         this.parts = queue.parts();
         this.lock = queue.lock();
         this.permits = queue.permits();
-        TxnStep append = TxnStep.append(Key.of(permits.prefix()), permits.value(), Lifetime.granted(lock.ttl()));
-        this.txn = new TxnRequest(conditions, reads.isEmpty() ? List.of(append) : List.of(reads.get(0), append), reads);
+        this.entry = entry == null ? null : ((HeldLock) entry).lease();
+        List<TxnStep> then = new ArrayList<>(reads);
+        if (entry != null) {
+            then.add(TxnStep.unlock(lock.name(), entry.fence()));
+        }
+        then.add(TxnStep.append(Key.of(permits.prefix()), permits.value(), Lifetime.granted(lock.ttl())));
+        this.txn = new TxnRequest(conditions, then, reads);
     }
 
-    /** Creates an attempt that succeeds if {@code turn} holds. */
-    static PermitAttempt unlimited(PermitQueue queue, TxnComparison turn) {
-        return new PermitAttempt(queue, List.of(turn), List.of());
+    /**
+     * Creates an attempt that succeeds if only entries with {@code value} precede the caller.
+     *
+     * @param entry the caller's queue entry, or null if it has none
+     */
+    static PermitAttempt shared(PermitQueue queue, @Nullable Held entry, String value) {
+        TxnComparison turn = TxnComparison.queueValues(queue.lock().name(), entry == null ? 0 : entry.fence(), value);
+        return new PermitAttempt(queue, entry, List.of(turn), List.of());
     }
 
-    /** Creates an attempt that also requires that not all permits are taken. */
-    static PermitAttempt limited(PermitQueue queue, TxnComparison turn) {
+    /**
+     * Creates an attempt that succeeds if nobody precedes the caller, and not all permits are taken.
+     *
+     * @param entry the caller's queue entry, or null if it has none
+     */
+    static PermitAttempt limited(PermitQueue queue, @Nullable Held entry) {
+        TxnComparison turn = TxnComparison.holder(queue.lock().name(), entry == null ? 0 : entry.fence());
         Participants permits = queue.permits();
-        return new PermitAttempt(queue, List.of(turn, permits.areIncomplete()), List.of(permits.listFirst()));
+        return new PermitAttempt(queue, entry, List.of(turn, permits.areIncomplete()), List.of(permits.listFirst()));
     }
 
     /** Returns false if {@link #run} has found that only {@link PermitQueue#take} can get a permit. */
@@ -68,6 +91,9 @@ final class PermitAttempt {
     /** Returns the permit, or null if it has not got one. Throws if the other holders expect another number of permits. */
     @Nullable
     Permit run(Waiter waiter) {
+        if (entry != null) {
+            entry.expectEnd();
+        }
         Permit permit = request(waiter);
         boolean isUsable = false;
         try {
@@ -120,6 +146,10 @@ final class PermitAttempt {
     }
 
     private Permit hold(Optional<AppendResult> appended, RenewingLease lease) {
+        if (entry != null) {
+            entry.markGone();
+            entry.close();
+        }
         RenewingLease observed = parts.leases().observed(LeaseLoss.Kind.LEASE, "", lease.forLock(lock.name()));
         return new HeldPermit(appended.orElseThrow().key(), observed);
     }

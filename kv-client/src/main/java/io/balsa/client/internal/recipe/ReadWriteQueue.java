@@ -8,7 +8,6 @@ import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.lock.LockSpec;
-import io.balsa.client.internal.protocol.TxnComparison;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
@@ -57,8 +56,9 @@ public final class ReadWriteQueue {
         return queue.acquire(wait, this::queueToWrite);
     }
 
+    /** A writer that comes later reaches the head only after the permit exists, and so waits for it. */
     private @Nullable Permit queueToRead(Waiter waiter) {
-        PermitAttempt direct = readIfNoWriterBefore(0);
+        PermitAttempt direct = PermitAttempt.shared(queue, null, READER);
         Permit permit = direct.run(waiter);
         if (permit != null) {
             return permit;
@@ -75,18 +75,12 @@ public final class ReadWriteQueue {
                     throw timedOut(waiter, "a writer holds it or is waiting for it");
                 }
             });
-            return direct.isSupported() ? readIfNoWriterBefore(first.fence()).run(waiter) : queue.take(waiter, first);
+            return direct.isSupported()
+                    ? PermitAttempt.shared(queue, first, READER).run(waiter)
+                    : queue.take(waiter, first);
         } finally {
             Futures.discard(queued);
         }
-    }
-
-    /**
-     * Returns the attempt of the reader with this queue entry, or without one if it is 0. A writer that comes later
-     * reaches the head after the permit exists, and so waits for it.
-     */
-    private PermitAttempt readIfNoWriterBefore(long entry) {
-        return PermitAttempt.unlimited(queue, TxnComparison.queueValues(queueLock.name(), entry, READER));
     }
 
     private @Nullable Held queueToWrite(Waiter waiter) {

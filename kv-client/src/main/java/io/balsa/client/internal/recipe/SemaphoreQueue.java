@@ -7,7 +7,6 @@ import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.lock.LockSpec;
-import io.balsa.client.internal.protocol.TxnComparison;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
@@ -48,7 +47,7 @@ public final class SemaphoreQueue {
      */
     private @Nullable Permit queueOnce(Waiter waiter) {
         queue.awaitOwnReleases(waiter);
-        Permit free = takeIfHolderIs(0, waiter);
+        Permit free = PermitAttempt.limited(queue, null).run(waiter);
         if (free != null) {
             return free;
         }
@@ -64,13 +63,13 @@ public final class SemaphoreQueue {
             });
             waiter.wakeOn(first.lost());
             while (first.isAlive()) {
-                Permit permit = takeIfHolderIs(first.fence(), waiter);
+                Permit permit = PermitAttempt.limited(queue, first).run(waiter);
                 if (permit != null) {
                     return permit;
                 }
                 long revision = waiter.revision();
                 if (!permits.areComplete(waiter)) {
-                    return queue.take(waiter, first);
+                    return first.isAlive() ? queue.take(waiter, first) : null;
                 }
                 if (!waiter.awaitChangeAfter(revision, permits.prefix(), first)) {
                     throw exhausted(waiter);
@@ -80,12 +79,6 @@ public final class SemaphoreQueue {
         } finally {
             Futures.discard(queued);
         }
-    }
-
-    /** Takes a free permit if the queue's head has this fencing token, or if the queue is empty and it is 0. */
-    private @Nullable Permit takeIfHolderIs(long fence, Waiter waiter) {
-        return PermitAttempt.limited(queue, TxnComparison.holder(queueLock.name(), fence))
-                .run(waiter);
     }
 
     private NotAppliedException exhausted(Waiter waiter) {

@@ -88,6 +88,8 @@ public final class TxnCommand extends ClusterCommand {
             table.row("put", put.key().toString(), result.number("version", 0) == 1 ? "created" : "updated");
         } else if (operation instanceof TxnOperation.Append) {
             table.row("append", result.text("key"), "created");
+        } else if (operation instanceof TxnOperation.Unlock unlock) {
+            table.row("unlock", unlock.name().toString(), "released");
         } else if (operation instanceof TxnOperation.Delete delete) {
             table.row("delete", delete.key().toString(), result.number("deleted", 0) > 0 ? "deleted" : "no such key");
         } else if (operation instanceof TxnOperation.Get get) {

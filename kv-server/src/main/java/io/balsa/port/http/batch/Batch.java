@@ -96,9 +96,16 @@ final class Batch implements Runnable {
     }
 
     private boolean needsOwnRound(Command.Txn txn) {
-        return txn.then().stream().anyMatch(TxnOperation::returnsValues)
-                || txn.otherwise().stream().anyMatch(TxnOperation::returnsValues)
-                || gateway.mayDiscardHistory(txn);
+        return returnsValues(txn.then()) || returnsValues(txn.otherwise()) || gateway.mayDiscardHistory(txn);
+    }
+
+    private static boolean returnsValues(List<TxnOperation> branch) {
+        for (TxnOperation operation : branch) {
+            if (operation.returnsValues()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private WriteRequest request(BatchOperation operation, long millis) {

@@ -109,6 +109,7 @@ public record Transaction(Command.Txn command) implements Write {
         return switch (operation) {
             case TxnOperation.GetRange list -> Key.wrap(list.read().range().start());
             case TxnOperation.DeleteRange delete -> Key.wrap(delete.range().start());
+            case TxnOperation.Unlock unlock -> unlock.name();
             case TxnOperation.Append append -> append.append().prefix();
             default -> ((TxnOperation.SingleKey) operation).key();
         };

@@ -47,12 +47,13 @@ public final class TxnParser {
             "count",
             "lock",
             "fence");
-    private static final List<String> OPERATIONS = List.of("put", "delete", "get", "incr", "list", "append");
+    private static final List<String> OPERATIONS = List.of("put", "delete", "get", "incr", "list", "append", "unlock");
 
     private final JsonParser json;
     private final int valueBytesMax;
     private final Set<Key> writtenInBranch = new HashSet<>();
     private final List<TxnOperation.Append> appendsInBranch = new ArrayList<>();
+    private boolean hasUnlockInBranch;
 
     private TxnParser(JsonParser json, int valueBytesMax) {
         this.json = json;
@@ -85,6 +86,7 @@ public final class TxnParser {
             }
             writtenInBranch.clear();
             appendsInBranch.clear();
+            hasUnlockInBranch = false;
             switch (name) {
                 case "if" -> conditions = entries(name, this::condition);
                 case "then" -> then = entries(name, this::operation);
@@ -174,15 +176,20 @@ public final class TxnParser {
         if (!fields.has("fence") && !fields.has("value")) {
             throw fields.invalid("a condition on a lock requires 'fence', which is 0 for a free lock, or 'value'");
         }
+        Key name = lockName(fields);
+        long fence = fields.has("fence") ? notNegative(fields, "fence", "; use 0 for a free lock") : 0;
+        return fields.has("value")
+                ? new TxnCondition.QueueValuesAre(name, fence, value(fields))
+                : new TxnCondition.HolderIs(name, fence);
+    }
+
+    private static Key lockName(JsonFields fields) throws InvalidJsonException {
         byte[] name = fields.text("lock");
         if (name.length == 0) {
             throw fields.invalid("the lock name is empty");
         }
         fields.checkSize("the lock name", name.length, LeaseCommand.LOCK_BYTES_MAX);
-        long fence = fields.has("fence") ? notNegative(fields, "fence", "; use 0 for a free lock") : 0;
-        return fields.has("value")
-                ? new TxnCondition.QueueValuesAre(Key.of(name), fence, value(fields))
-                : new TxnCondition.HolderIs(Key.of(name), fence);
+        return Key.of(name);
     }
 
     private static TxnCondition.Relation relation(JsonFields fields) throws InvalidJsonException {
@@ -253,13 +260,16 @@ public final class TxnParser {
             case "list" -> List.of("prefix", "limit");
             case "incr" -> List.of("key", "by", "keyEncoding");
             case "append" -> List.of("prefix", "value", "encoding", "lease", "ttl", "grant");
+            case "unlock" -> List.of("lock", "fence");
             default -> throw invalid(position + ": " + JsonFields.unknown("operation", name, OPERATIONS));
         };
         json.nextToken();
         JsonFields fields = new JsonFields(json, position, allowed);
-        TxnOperation operation = name.equals("append")
-                ? append(fields)
-                : name.equals("list") || fields.has("prefix") ? ofPrefix(name, fields) : ofKey(name, fields);
+        TxnOperation operation = switch (name) {
+            case "append" -> append(fields);
+            case "unlock" -> unlock(fields);
+            default -> name.equals("list") || fields.has("prefix") ? ofPrefix(name, fields) : ofKey(name, fields);
+        };
         if (json.nextToken() != JsonToken.END_OBJECT) {
             throw invalid(position + ": each operation must be a separate array element");
         }
@@ -287,6 +297,14 @@ public final class TxnParser {
         }
         appendsInBranch.add(append);
         return append;
+    }
+
+    private TxnOperation unlock(JsonFields fields) throws InvalidJsonException {
+        if (hasUnlockInBranch) {
+            throw fields.invalid("a branch can release only one lock");
+        }
+        hasUnlockInBranch = true;
+        return new TxnOperation.Unlock(lockName(fields), notNegative(fields, "fence", ""));
     }
 
     private static long ttlMillis(JsonFields fields, String name) throws InvalidJsonException {

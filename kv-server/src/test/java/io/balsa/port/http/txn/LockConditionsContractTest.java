@@ -68,6 +68,21 @@ class LockConditionsContractTest {
     }
 
     @Test
+    void aReleaseIsAtomicWithItsWrites() {
+        long first = queue("u", "");
+        long second = queue("u", "");
+        String txn = "{'then':[{'unlock':" + held("u", first) + "},{'incr':{'key':'u'}}]}";
+        server.put("/v1/kv/attached?lease=" + first, "");
+        assertThat(post("/v1/txn", txn).code()).isEqualTo("precondition_failed");
+        server.delete("/v1/kv/attached");
+
+        assertThat(post("/v1/txn", txn).status()).isEqualTo(200);
+        assertThat(holds(held("u", second))).isTrue();
+        assertThat(post("/v1/txn", txn).code()).isEqualTo("fence_lost");
+        assertThat(server.get("/v1/kv/u?raw").text()).isEqualTo("1");
+    }
+
+    @Test
     void aCountBoundsAQueue() {
         String push =
                 "{'if':[{'prefix':'c/','count':2,'compare':'<'}],'then':[{'append':{'prefix':'c/','value':'x'}}]}";
