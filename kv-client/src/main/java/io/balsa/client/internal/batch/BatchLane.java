@@ -49,7 +49,7 @@ public final class BatchLane {
      */
     private static final int RENEWALS_MAX = 90;
 
-    /** Like {@link #RENEWALS_MAX}, for releases, which also have an idempotency key. */
+    /** Like {@link #RENEWALS_MAX}, for releases, which may also have an idempotency key. */
     private static final int RELEASES_MAX = 64;
 
     private static final int RENEWAL_REQUESTS_MAX = 32;

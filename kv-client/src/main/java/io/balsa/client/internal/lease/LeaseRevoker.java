@@ -53,7 +53,7 @@ public final class LeaseRevoker {
         CallOptions options =
                 reason == null ? calls.defaults() : calls.defaults().withIdempotencyKey(reason.toIdempotencyKey());
         Cleanup<Long> revocation =
-                new Cleanup<>(LeaseCalls.revoke(lease, options).onlyIn(grantor), ttl, (keys, failure) -> {
+                new Cleanup<>(LeaseCalls.release(lease, options).onlyIn(grantor), ttl, (keys, failure) -> {
                     boolean proxyMayObjectToText = reason != null
                             && failure != null
                             && FailureCodes.code(failure).startsWith("http_");

@@ -106,7 +106,7 @@ public record BatchEntry(
     }
 
     public boolean isRepeatable() {
-        return !queue.writes() || writeId != null || idempotencyKey != null;
+        return !queue.writes() || op == Op.REVOKE || writeId != null || idempotencyKey != null;
     }
 
     /**

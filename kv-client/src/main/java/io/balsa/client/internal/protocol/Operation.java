@@ -57,6 +57,11 @@ public record Operation<T>(
         return batchEntry != null && batchEntry.queue() == BatchEntry.Queue.RENEWALS;
     }
 
+    /** Returns whether this revokes a lease, which a repetition cannot do again. */
+    public boolean isRevocation() {
+        return batchEntry != null && batchEntry.op() == BatchEntry.Op.REVOKE;
+    }
+
     public boolean isTransfer() {
         return verb.equals(TRANSFER);
     }

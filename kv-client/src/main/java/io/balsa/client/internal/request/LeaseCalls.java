@@ -72,7 +72,14 @@ public final class LeaseCalls {
 
     /** Builds a lease revocation, whose result is the number of deleted keys. */
     public static Call<Long> revoke(long lease, CallOptions given) {
-        CallOptions options = given.withIdempotencyKey();
+        return release(lease, given.withIdempotencyKey());
+    }
+
+    /**
+     * Builds a revocation that is retried even without an idempotency key, which the servers would have to store. A
+     * retry may then fail with {@code lease_not_found} although the first attempt was applied.
+     */
+    public static Call<Long> release(long lease, CallOptions options) {
         RequestTarget target = target(lease, "");
         return Requests.write("endLease", name(lease), "DELETE", target, Requests.NO_BODY, Responses::deleted, options)
                 .batchedAs(options.batchEntry(

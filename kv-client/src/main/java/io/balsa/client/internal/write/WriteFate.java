@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>After a write was sent, only Balsa's own rejection of that request, or a batch's 413, proves that it was not applied.
- *   <li>A write that may have been applied is sent again only with the same write ID or idempotency key.
+ *   <li>A write that may have been applied is sent again only with the same write ID or idempotency key, unless it is a revocation.
  * </ul>
  *
  * <p>Each {@link #begin} opens an attempt, and at most one of {@link #onResponse} and {@link #onFailure} closes it.
@@ -82,7 +82,7 @@ public final class WriteFate {
 
     /** Returns whether another attempt is safe, whatever becomes of the earlier ones. */
     public boolean isRepeatable() {
-        return operation.reads() || key != null || id != null;
+        return operation.reads() || key != null || id != null || operation.isRevocation();
     }
 
     /** Returns whether this is a write whose form is still open, because no server can have received it. */
