@@ -90,15 +90,18 @@ public final class ReadWriteQueue {
         boolean isAcquired = false;
         try {
             waiter.wakeOn(first.lost());
-            for (long revision = waiter.revision();
-                    first.isAlive() && readers.areComplete(waiter);
-                    revision = waiter.revision()) {
+            boolean hasWaited = false;
+            long revision = waiter.revision();
+            while (first.isAlive() && readers.areComplete(waiter)) {
                 if (!waiter.awaitChangeAfter(revision, readers.prefix(), first)) {
                     throw timedOut(waiter, "readers hold it");
                 }
+                hasWaited = true;
+                revision = waiter.revision();
             }
             // The client would otherwise notice a revocation during the wait only at its next renewal.
-            isAcquired = queue.head(waiter).map(Holder::fence).orElse(0L) == first.fence() && first.isAlive();
+            boolean isHead = !hasWaited || queue.head(waiter).map(Holder::fence).orElse(0L) == first.fence();
+            isAcquired = isHead && first.isAlive();
             return isAcquired ? first : null;
         } finally {
             if (!isAcquired) {
