@@ -1,11 +1,13 @@
 package io.balsa.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,10 +38,16 @@ final class ClassLoaderIT {
                 request -> request.method().equals("PUT") ? FakeServer.Response.written(57) : locks.respond(request))) {
             WeakReference<ClassLoader> loader = deploy(server.url());
             Await.until(() -> {
-                System.gc();
+                clearSoftReferences();
                 return loader.refersTo(null);
             });
         }
+    }
+
+    /** A soft reference is no leak, because the JVM clears it before it runs out of memory. */
+    private static void clearSoftReferences() {
+        assertThatThrownBy(() -> Arrays.fill(new long[Integer.MAX_VALUE - 8], 1))
+                .hasMessage("Java heap space");
     }
 
     private static WeakReference<ClassLoader> deploy(String url) throws Exception {
