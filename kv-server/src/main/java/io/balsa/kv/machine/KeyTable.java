@@ -254,7 +254,7 @@ final class KeyTable {
             KeyValue next = changed.get(key);
             long from = lease(replace(key, next));
             long to = next == null ? 0 : next.lease();
-            if (from != to && !key.equals(ownKey)) {
+            if (from != to && !Objects.equals(key, ownKey)) {
                 moveLease(key, 0, to);
                 formerLeases.put(key, from);
             }

@@ -26,12 +26,12 @@ final class LockWaitCall extends Call<ReadResult> {
     private static final int SERVED = 2;
 
     private final long lease;
-    private final LockWait kind;
+    private final LockWait wait;
 
-    LockWaitCall(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
+    LockWaitCall(long lease, LockWait wait, long timeoutMillis, Consumer<ReadResult> reply) {
         super(LOCK_WAIT, timeoutMillis, reply);
         this.lease = lease;
-        this.kind = kind;
+        this.wait = wait;
     }
 
     @Override
@@ -42,9 +42,10 @@ final class LockWaitCall extends Call<ReadResult> {
     @Override
     @SuppressWarnings("EnumOrdinal") // The enum documents that its ordinals are sent.
     ByteBuffer body() {
-        return ByteBuffer.wrap(new byte[] {(byte) kind.ordinal()});
+        return ByteBuffer.wrap(new byte[] {(byte) wait.ordinal()});
     }
 
+    @SuppressWarnings("EnumOrdinal") // As above.
     static LockWait readKind(DataInputStream in) throws IOException {
         int ordinal = in.readUnsignedByte();
         if (ordinal >= LockWait.values().length) {
@@ -64,7 +65,7 @@ final class LockWaitCall extends Call<ReadResult> {
 
     @Override
     void runOn(Node node, long timeoutMillis, Consumer<ReadResult> then) {
-        node.awaitLock(lease, kind, timeoutMillis, then);
+        node.awaitLock(lease, wait, timeoutMillis, then);
     }
 
     static byte[] encode(ReadResult result) {

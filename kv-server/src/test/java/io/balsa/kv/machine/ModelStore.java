@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -396,7 +397,7 @@ final class ModelStore {
 
         @Override
         public TxnResult onUnlock(TxnOperation.Unlock unlock) {
-            if (!unlock.name().equals(leases.lockOf(unlock.fence()))) {
+            if (!Objects.equals(unlock.name(), leases.lockOf(unlock.fence()))) {
                 return reject(new Outcome.FenceLost(revision, leases.holder(unlock.name())));
             }
             if (released != 0) {

@@ -37,7 +37,7 @@ public final class StatusResponses {
         return new ServerReport(
                 fields.has("role") ? server(fields) : null,
                 fields.text("clusterId", ""),
-                fields.has("memberUrls") ? endpoints(fields.array("memberUrls", JsonParser::getText)) : null,
+                fields.has("memberUrls") ? endpoints(fields.array("memberUrls", JsonParser::getString)) : null,
                 reply.writeSince(),
                 fields.number("transferTerm", 0),
                 fields.number("leaderContactMillis", 0),
