@@ -3979,7 +3979,7 @@ components:
             - required: [modRevision]
             - required: [createRevision]
             - required: [version]
-            - required: [value]
+            - {required: [value], not: {required: [count]}}
             - required: [exists]
             - required: [count, prefix]
       properties:
@@ -3992,7 +3992,11 @@ components:
           type: integer
           format: int64
           minimum: 0
-        count: {type: integer, format: int64, minimum: 0}
+        count:
+          description: The number of keys with the prefix. With `value`, the first `count` + 1 of those keys must also have that value.
+          type: integer
+          format: int64
+          minimum: 0
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
         prefix: {type: string, minLength: 1}

@@ -60,6 +60,18 @@ final class BatchQueuesTest {
     }
 
     @Test
+    void aSmallWriteOnASlowLinkHoldsBackTheNextForAnEighthOfItsDeadline() {
+        CallOption deadline = CallOption.deadline(Duration.ofMillis(800));
+        var unused = client.appendAsync("first/", "v", deadline);
+        calls.next("/v1/kv?key=first");
+        var unusedToo = client.appendAsync("second/", "v", deadline);
+
+        calls.advanceMillis(110);
+
+        calls.next("/v1/kv?key=second");
+    }
+
+    @Test
     void anUnansweredReleaseHoldsBackTheNextOnlyBriefly() {
         var unused = calls.calls.startInternal(LeaseCalls.revoke(7, calls.calls.defaults()));
         calls.next("/v1/leases/7?");

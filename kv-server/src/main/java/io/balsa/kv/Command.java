@@ -359,6 +359,7 @@ public sealed interface Command
             for (TxnCondition condition : conditions) {
                 isSmall = isSmall
                         && (condition instanceof TxnCondition.SingleKey
+                                || (condition instanceof TxnCondition.CompareCount count && count.isSmall())
                                 || condition.range().singleKey() != null);
             }
             for (TxnOperation operation : then) {

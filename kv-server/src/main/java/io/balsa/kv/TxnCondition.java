@@ -58,8 +58,22 @@ public sealed interface TxnCondition {
         }
     }
 
-    /** Compares the number of keys in a range. */
-    record CompareCount(KeyRange range, Relation relation, long operand) implements TxnCondition {
+    /**
+     * Compares the number of keys in a range, of which it examines at most {@code operand + 1}.
+     *
+     * @param value the value that all of those keys must have, or null for any
+     */
+    record CompareCount(
+            KeyRange range,
+            Relation relation,
+            long operand,
+            @Nullable ByteBuffer value) implements TxnCondition {
+        private static final int SMALL_OPERAND_MAX = 32;
+
+        boolean isSmall() {
+            return operand <= SMALL_OPERAND_MAX;
+        }
+
         public boolean holds(long count) {
             return relation.holds(Long.compare(count, operand));
         }

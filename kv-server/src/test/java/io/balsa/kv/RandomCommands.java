@@ -154,7 +154,10 @@ public final class RandomCommands {
             case 8 -> {
                 TxnCondition.Relation[] relations = TxnCondition.Relation.values();
                 yield new TxnCondition.CompareCount(
-                        range(), relations[random.nextInt(relations.length)], random.nextInt(4));
+                        range(),
+                        relations[random.nextInt(relations.length)],
+                        random.nextInt(4),
+                        random.nextBoolean() ? null : holder());
             }
             case 0 -> new TxnCondition.Exists(key, random.nextBoolean());
             case 1 -> new TxnCondition.ValueIs(key, value());

@@ -101,7 +101,8 @@ final class PermitContender {
         Command.Txn txn = new Command.Txn(
                 List.of(
                         new TxnCondition.QueueValuesAre(LOCK, entry, value()),
-                        new TxnCondition.CompareCount(PERMITS, TxnCondition.Relation.LESS, PermitWorkload.READERS_MAX)),
+                        new TxnCondition.CompareCount(
+                                PERMITS, TxnCondition.Relation.LESS, PermitWorkload.READERS_MAX, value())),
                 entry == 0 ? List.of(append) : List.of(append, new TxnOperation.Unlock(LOCK, entry)),
                 List.of());
         caller.write(
@@ -122,7 +123,7 @@ final class PermitContender {
     private void write(long entry, long sentMicros) {
         List<TxnCondition> isAlone = List.of(
                 new TxnCondition.HolderIs(LOCK, entry),
-                new TxnCondition.CompareCount(PERMITS, TxnCondition.Relation.EQUAL, 0));
+                new TxnCondition.CompareCount(PERMITS, TxnCondition.Relation.EQUAL, 0, null));
         caller.write(
                 new Command.Txn(isAlone, List.of(), List.of()),
                 outcome -> {

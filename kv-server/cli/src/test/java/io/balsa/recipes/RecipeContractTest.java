@@ -442,7 +442,12 @@ final class RecipeContractTest {
         long registrations = all.stream()
                 .filter(caller -> caller.recipe == Recipe.REGISTRATION)
                 .count();
-        long sharing = Math.max(0, registrations - 1);
+        long lockWaits = all.stream()
+                .filter(caller ->
+                        Set.of(Recipe.LOCK, Recipe.ELECTION, Recipe.READ_LOCK).contains(caller.recipe))
+                .count();
+        // All registrations share a stream with the lock waits beyond the first four.
+        long sharing = Math.max(0, registrations + Math.max(0, lockWaits - 4) - 1);
         long expected =
                 all.stream().filter(caller -> caller.recipe != Recipe.LEASE).count() - sharing;
         RecipeServer.eventually(() -> all.stream().allMatch(Caller::isWaiting) && server.waiters() == expected);

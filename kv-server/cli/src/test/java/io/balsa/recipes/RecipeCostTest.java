@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CachedPrefix;
 import io.balsa.client.CallInfo;
 import io.balsa.client.CallObserver;
+import io.balsa.client.Changes;
 import io.balsa.client.ClientObserver;
 import io.balsa.client.Held;
 import io.balsa.client.Lease;
@@ -99,6 +101,23 @@ final class RecipeCostTest {
                     .hasMessageContaining("in use");
             assertThatThrownBy(() -> client.semaphore("outer", 5).acquire(LONG))
                     .hasFieldOrPropertyWithValue("code", "count_mismatch");
+        }
+    }
+
+    @Test
+    void aCallerThatExpectsMorePermitsNeverStoresOne() {
+        try (Permit _ = client.semaphore("resized", 3).ttl(Caller.LONG_TTL).acquire(LONG);
+                CachedPrefix permits = client.cached("semaphores/resized/")) {
+            List<Changes> seen = new CopyOnWriteArrayList<>();
+            permits.onChange(seen::add);
+            assertThatThrownBy(() -> client.semaphore("resized", 10).acquire(LONG))
+                    .hasFieldOrPropertyWithValue("code", "count_mismatch");
+
+            client.put("semaphores/resized/end", "");
+            RecipeServer.eventually(() -> seen.size() > 1);
+            assertThat(seen.get(1).changes().getFirst().key())
+                    .as("the first change after the initial contents")
+                    .hasToString("semaphores/resized/end");
         }
     }
 

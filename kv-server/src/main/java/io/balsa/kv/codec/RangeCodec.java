@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  * <pre>
  *   condition   0:2 | kind:1 = 1  CompareNumber  range | relation:1 | target:1 | operand:8
  *                     kind:1 = 2  CompareValue   range | relation:1 | valueLength:4 | value
- *                     kind:1 = 3  CompareCount   range | relation:1 | operand:8
+ *                     kind:1 = 3  CompareCount   range | relation:1 | operand:8 | hasValue:1 [ | valueLength:4 | value ]
  *                     kind:1 = 4  HolderIs       nameLength:2 | name | fence:8
  *                     kind:1 = 5  QueueValuesAre nameLength:2 | name | fence:8 | valueLength:4 | value
  *
@@ -69,7 +69,11 @@ final class RangeCodec {
                         CommandCodec.rangeBytes(value.range())
                                 + 5L
                                 + value.operand().remaining();
-                    case TxnCondition.CompareCount count -> CommandCodec.rangeBytes(count.range()) + 9L;
+                    case TxnCondition.CompareCount count ->
+                        CommandCodec.rangeBytes(count.range())
+                                + (count.value() == null
+                                        ? 10L
+                                        : 14L + count.value().remaining());
                     case TxnCondition.HolderIs holder -> 10L + holder.name().length();
                     case TxnCondition.QueueValuesAre queue ->
                         14L + queue.name().length() + queue.value().remaining();
@@ -91,7 +95,10 @@ final class RangeCodec {
             }
             case TxnCondition.CompareCount count -> {
                 CommandCodec.writeRange(count.range(), begin(COMPARE_COUNT, out));
-                out.put(ordinal(count.relation())).putLong(count.operand());
+                out.put(ordinal(count.relation())).putLong(count.operand()).put(flag(count.value() != null));
+                if (count.value() != null) {
+                    TxnCodec.writeValue(count.value(), out);
+                }
             }
             case TxnCondition.HolderIs holder -> {
                 TxnCodec.writeKey(holder.name(), begin(HOLDER_IS, out));
@@ -120,7 +127,12 @@ final class RangeCodec {
                 new TxnCondition.CompareNumber(
                         range, constant(TxnCondition.Target.values(), in), relation, in.getLong());
             case COMPARE_VALUE -> new TxnCondition.CompareValue(range, relation, CommandCodec.readValue(in));
-            case COMPARE_COUNT -> new TxnCondition.CompareCount(range, relation, in.getLong());
+            case COMPARE_COUNT ->
+                new TxnCondition.CompareCount(
+                        range,
+                        relation,
+                        in.getLong(),
+                        CommandCodec.readFlag(in, "hasValue") ? CommandCodec.readValue(in) : null);
             default -> throw new MalformedCommandException("unknown comparison type " + kind);
         };
     }

@@ -118,8 +118,15 @@ final class Transactions {
                 case TxnCondition.SingleKey singleKey -> keys.satisfies(singleKey);
                 case TxnCondition.OnEachKey each -> holdsForEachKey(each);
                 case TxnCondition.OnLock lock -> locks.satisfies(lock);
-                case TxnCondition.CompareCount count -> count.holds(ranges.count(count.range(), count.operand()));
+                case TxnCondition.CompareCount count -> holdsForCount(count);
             };
+        }
+
+        private boolean holdsForCount(TxnCondition.CompareCount condition) {
+            List<Key> found = ranges.first(condition.range(), condition.operand());
+            ByteBuffer value = condition.value();
+            return condition.holds(found.size())
+                    && (value == null || found.stream().allMatch(key -> ranges.hasValue(key, value)));
         }
 
         private boolean holdsForEachKey(TxnCondition.OnEachKey condition) {

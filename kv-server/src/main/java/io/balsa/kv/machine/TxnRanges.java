@@ -6,6 +6,7 @@ import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.State;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -70,15 +71,23 @@ final class TxnRanges {
         return found;
     }
 
-    /** Counts the keys of a range, but stops once there are more than {@code enough}. */
-    long count(KeyRange range, long enough) {
-        int[] count = {0};
+    /** Returns the first keys of a range, and stops once there are more than {@code enough}. */
+    List<Key> first(KeyRange range, long enough) {
+        List<Key> found = new ArrayList<>();
         Queries.scan(state, Tables.keysFrom(range.start()), Tables.keysTo(range.end()), false, 0, (record, _) -> {
-            listed(record, ++count[0]);
-            return count[0] <= enough && keysExamined + count[0] <= Command.Txn.RANGE_KEYS_MAX;
+            found.add(Tables.key(record));
+            listed(record, found.size());
+            return found.size() <= enough && keysExamined + found.size() <= Command.Txn.RANGE_KEYS_MAX;
         });
-        examined(count[0]);
-        return count[0];
+        examined(found.size());
+        return found;
+    }
+
+    /** Returns whether an existing key has this value. */
+    boolean hasValue(Key key, ByteBuffer value) {
+        ByteBuffer stored = Objects.requireNonNull(keys.find(key)).value();
+        read(stored.remaining());
+        return stored.equals(value);
     }
 
     /** Adds the first keys of a range by reading and keeping their whole records. Returns where the rest begins. */

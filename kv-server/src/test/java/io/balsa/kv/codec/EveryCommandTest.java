@@ -117,7 +117,7 @@ class EveryCommandTest {
                 new TxnCondition.CompareValue(RANGE, TxnCondition.Relation.GREATER, VALUE),
                 new TxnCondition.FieldIs(KEY, TxnCondition.Field.VERSION, 7),
                 new TxnCondition.ValueIs(KEY, VALUE),
-                new TxnCondition.CompareCount(RANGE, TxnCondition.Relation.LESS, 7),
+                new TxnCondition.CompareCount(RANGE, TxnCondition.Relation.LESS, 7, VALUE),
                 new TxnCondition.HolderIs(KEY, 7),
                 new TxnCondition.QueueValuesAre(KEY, 7, VALUE),
                 new TxnCondition.Exists(KEY, true));

@@ -16,6 +16,7 @@ import io.balsa.kv.Precondition;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
 import io.balsa.kv.Role;
+import io.balsa.kv.TxnOperation;
 import io.balsa.kv.WriteId;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
@@ -196,6 +197,22 @@ class AccessTest {
         assertThat(machine.query(new Query.Authenticated(APP, new Query.QueueEntry(lease))))
                 .isInstanceOf(QueryResult.Denied.class);
         assertThat(apply(OPERATOR, new LeaseCommand.Revoke(lease))).isInstanceOf(Outcome.Ended.class);
+    }
+
+    @Test
+    void transactionReleasesOnlyItsOwnUsersLock() {
+        upgrade();
+        limit();
+        appHas(role("locks", "a/", Role.Permission.LOCK.bit));
+        changes(Result.CREATED, new AccessCommand.PutUser("other", List.of("locks")));
+        changes(Result.CREATED, new AccessCommand.PutToken(OTHER, "other"));
+        Key job = Key.of("a/job");
+        long fence = apply(APP, new LeaseCommand.Acquire(job, 1_000, 0, ByteBuffer.allocate(0)))
+                .revision();
+        Command release = new Command.Txn(List.of(), List.of(new TxnOperation.Unlock(job, fence)), List.of());
+
+        assertThat(apply(OTHER, release)).isEqualTo(denied(true));
+        assertThat(apply(APP, release)).isInstanceOf(Outcome.Transacted.class);
     }
 
     @Test

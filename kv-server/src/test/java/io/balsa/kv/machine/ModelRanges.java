@@ -33,7 +33,11 @@ final class ModelRanges {
         }
         List<KeyValue> found = within(condition.range(), keys);
         if (condition instanceof TxnCondition.CompareCount count) {
-            return relates(count.relation(), Long.compare(found.size(), count.operand()));
+            return relates(count.relation(), Long.compare(found.size(), count.operand()))
+                    && (count.value() == null
+                            || found.stream()
+                                    .limit(count.operand() + 1)
+                                    .allMatch(item -> item.value().equals(count.value())));
         }
         return found.isEmpty() ? compare(condition, null) : found.stream().allMatch(item -> compare(condition, item));
     }

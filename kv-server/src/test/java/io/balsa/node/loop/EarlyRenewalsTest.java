@@ -239,6 +239,14 @@ final class EarlyRenewalsTest {
     }
 
     @Test
+    void renewalBehindATransactionThatReleasesItsLockIsNotConfirmed() {
+        long lease = grant(new LeaseCommand.Acquire(LOCK, TTL, 0, VALUE));
+        leaveUnapplied(new Command.Txn(List.of(), List.of(new TxnOperation.Unlock(LOCK, lease)), List.of()));
+
+        assertFails(renewal(lease), Outcome.LeaseNotFound.class);
+    }
+
+    @Test
     void renewalAfterAnAppliedStepDownIsNotConfirmed() {
         var request = stepDownOfANewHolder();
         apply(request);

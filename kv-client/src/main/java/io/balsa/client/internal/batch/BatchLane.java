@@ -6,6 +6,7 @@ import io.balsa.client.internal.protocol.BatchEntry;
 import io.balsa.client.internal.protocol.BatchFormat;
 import io.balsa.client.internal.protocol.BatchResponse;
 import io.balsa.client.internal.support.Scheduler;
+import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.client.internal.write.ServerFeatures;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -51,6 +52,9 @@ public final class BatchLane {
 
     /** Like {@link #RENEWALS_MAX}, for releases, which may also have an idempotency key. */
     private static final int RELEASES_MAX = 64;
+
+    /** The size up to which a request does not compete with the next for the link. */
+    private static final int SMALL_BYTES_MAX = 16 << 10;
 
     private static final int RENEWAL_REQUESTS_MAX = 32;
 
@@ -243,7 +247,7 @@ public final class BatchLane {
             slot.release();
             exchange.end(reply, failure);
         });
-        slot.releaseAfter(slotTime());
+        slot.releaseAfter(slotTime(List.of(exchange)));
         request.start();
     }
 
@@ -263,11 +267,15 @@ public final class BatchLane {
         }
     }
 
-    private Duration slotTime() {
-        return switch (queue) {
+    /** Returns how long a request holds back the next. On a slow link, that must not use up the short deadlines of writes. */
+    private Duration slotTime(List<BatchedExchange> operations) {
+        Duration time = switch (queue) {
             case ACQUISITIONS, RELEASES, RENEWALS -> LEASE_REQUEST_MAX;
             default -> REQUEST_MAX;
         };
+        BatchEntry first = operations.getFirst().batchEntry;
+        boolean isSmall = (long) first.bytesMax() * operations.size() <= SMALL_BYTES_MAX;
+        return queue.writes() && isSmall ? TimeLimit.min(time, first.timeout().dividedBy(8)) : time;
     }
 
     private void requestEnded(Slot slot) {
@@ -339,7 +347,7 @@ public final class BatchLane {
                 }
             }
             var unused = request.reply().whenComplete(this::onResponse);
-            slot.releaseAfter(slotTime());
+            slot.releaseAfter(slotTime(operations));
             request.start();
             if (operations.get(0).batchEntry.writeId() != null) {
                 synchronized (BatchLane.this) {

@@ -57,7 +57,7 @@ public final class Calls {
     private final Callbacks callbacks;
     private final CallSlots slots;
     private final Set<Invocation<?>> inFlight = ConcurrentHashMap.newKeySet();
-    private final Set<CompletableFuture<?>> longPolls = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> lockPolls = ConcurrentHashMap.newKeySet();
     private final AtomicInteger lockWaits = new AtomicInteger();
     private final RetryPacer pacer;
     private final Invocation.Shared shared;
@@ -216,9 +216,9 @@ public final class Calls {
         fenceRejected = listener;
     }
 
-    /** Returns whether at least this many long polls are in flight. One whose callbacks are running has ended. */
-    public boolean hasLongPolls(int count) {
-        return longPolls.stream().filter(poll -> !poll.isDone()).limit(count).count() == count;
+    /** Returns whether at least this many long polls for locks are in flight. One whose callbacks are running has ended. */
+    public boolean hasLockPolls(int count) {
+        return lockPolls.stream().filter(poll -> !poll.isDone()).limit(count).count() == count;
     }
 
     /** Notes that the client waits for a lock until this future completes. */
@@ -238,13 +238,17 @@ public final class Calls {
     }
 
     /** Starts a background call that waits for an event, on a connection that no other request has to wait for. */
-    @SuppressWarnings("CollectionUndefinedEquality") // Compared by identity.
     public <T> CompletableFuture<T> startLongPoll(Call<T> call) {
-        Sender own = Sender.unbatched(transport::openLongPoll);
         ObservedCall observed = observers.callStarted(call.operation(), true);
-        CompletableFuture<T> poll = begin(invocation(call, endpoints, own, observed), observed, null);
-        longPolls.add(poll);
-        var unused = poll.whenComplete((result, failure) -> longPolls.remove(poll));
+        return begin(invocation(call, endpoints, Sender.unbatched(transport::openLongPoll), observed), observed, null);
+    }
+
+    /** Starts a long poll for a lock, which {@link #hasLockPolls} counts. */
+    @SuppressWarnings("CollectionUndefinedEquality") // Compared by identity.
+    public <T> CompletableFuture<T> startLockPoll(Call<T> call) {
+        CompletableFuture<T> poll = startLongPoll(call);
+        lockPolls.add(poll);
+        var unused = poll.whenComplete((result, failure) -> lockPolls.remove(poll));
         return poll;
     }
 

@@ -285,7 +285,7 @@ public final class LockAcquisition {
                         lock.name(), entry.id(), wait, lock.isShared(), calls.pacer()::isBackingOff, options)
                 .onlyIn(entry.grantor());
         isPollOutdated = calls.isRouteOutdated();
-        CompletableFuture<Holder> next = calls.startLongPoll(call.pacedBy(job));
+        CompletableFuture<Holder> next = calls.startLockPoll(call.pacedBy(job));
         poll = next;
         // Cancel the long poll once the caller's wait, plus one call deadline, has passed. During an outage, the poll
         // would otherwise keep retrying until its own, much later deadline.
@@ -300,7 +300,7 @@ public final class LockAcquisition {
     private @Nullable SharedWait sharedWait(RenewingLease entry, Duration left) {
         if (sharedWait == null
                 && left.compareTo(SHARED_WAIT_MIN) >= 0
-                && (calls.hasLongPolls(POLLS_MAX) || (hasOutlastedPoll && watches.isInUse()))) {
+                && (calls.hasLockPolls(POLLS_MAX) || (hasOutlastedPoll && watches.isInUse()))) {
             sharedWait = new SharedWait(watches, calls, lock.name(), entry);
             if (isFinished()) {
                 endSharedWait();

@@ -21,6 +21,8 @@ public final class TxnComparison {
         }
     }
 
+    private static final int SMALL_COUNT_MAX = 32;
+
     private final Subject subject;
     private final Key key;
     private final String field;
@@ -63,6 +65,11 @@ public final class TxnComparison {
         return new TxnComparison(Subject.PREFIX, Key.of(prefix), "count", String.valueOf(count), null, "=");
     }
 
+    /** Returns a copy of a count that also requires the keys to have this value. */
+    public TxnComparison withValue(byte[] required) {
+        return new TxnComparison(subject, key, field, json, required, relation);
+    }
+
     /** Tests whether a lock is held with this fencing token, or is free if that is 0. */
     public static TxnComparison holder(String lock, long fence) {
         return new TxnComparison(Subject.LOCK, Key.of(lock), "fence", String.valueOf(fence), null, "=");
@@ -92,8 +99,10 @@ public final class TxnComparison {
         return new TxnComparison(Subject.PREFIX, key, field, json, value, relation);
     }
 
-    boolean readsPrefix() {
-        return subject == Subject.PREFIX;
+    /** Returns whether the servers examine only a few keys. */
+    boolean isSmall() {
+        return subject != Subject.PREFIX
+                || (field.equals("count") && Long.parseLong(Objects.requireNonNull(json)) <= SMALL_COUNT_MAX);
     }
 
     void writeTo(JsonBytes out) {
@@ -113,6 +122,7 @@ public final class TxnComparison {
 
     @Override
     public String toString() {
-        return field + " of " + key + (readsPrefix() ? "*" : "") + (json == null ? "" : " " + relation + " " + json);
+        return field + " of " + key + (subject == Subject.PREFIX ? "*" : "")
+                + (json == null ? "" : " " + relation + " " + json);
     }
 }

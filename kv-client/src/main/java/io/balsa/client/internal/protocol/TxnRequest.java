@@ -13,7 +13,7 @@ public record TxnRequest(List<TxnComparison> conditions, List<TxnStep> then, Lis
     /** Returns whether this writes a few single keys and reads no values, so that it would not delay a batch. */
     public boolean isSmall() {
         return conditions.size() + Math.max(then.size(), otherwise.size()) <= SMALL_ENTRIES_MAX
-                && conditions.stream().noneMatch(TxnComparison::readsPrefix)
+                && conditions.stream().allMatch(TxnComparison::isSmall)
                 && then.stream().allMatch(TxnStep::writesOneKey)
                 && otherwise.stream().allMatch(TxnStep::writesOneKey);
     }

@@ -8,7 +8,6 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.Page;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.protocol.TxnComparison;
-import io.balsa.client.internal.protocol.TxnStep;
 import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.TxnCalls;
 import io.balsa.client.internal.support.OneLine;
@@ -63,21 +62,12 @@ public record Participants(String recipe, String prefix, int count, String unit)
         return prefix + "0";
     }
 
-    /** Returns the condition that there are fewer than {@code count} participants. It may also count the keys of other names. */
+    /**
+     * Returns the condition that there are fewer than {@code count} participants, which all agree on that number. The keys of
+     * another name can make it fail.
+     */
     TxnComparison areIncomplete() {
-        return TxnComparison.count(keyPrefix(), count).comparing("<");
-    }
-
-    /** Returns the operation that lists the first key, for {@link #checkFirst}. */
-    TxnStep listFirst() {
-        return TxnStep.list(Key.of(keyPrefix()), 1);
-    }
-
-    /** Like {@link #checkCount}, but lists the participants unless the first key is one that agrees. */
-    void checkFirst(Waiter waiter, List<KeyValue> first) {
-        if (!first.isEmpty() && !(isParticipant(first.get(0)) && agrees(first.get(0)))) {
-            checkCount(list(waiter));
-        }
+        return TxnComparison.count(keyPrefix(), count).comparing("<").withValue(value());
     }
 
     private Page page(Waiter waiter, ListQuery query) {

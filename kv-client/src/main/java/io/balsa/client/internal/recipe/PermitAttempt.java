@@ -3,12 +3,10 @@ package io.balsa.client.internal.recipe;
 import io.balsa.client.AppendResult;
 import io.balsa.client.Held;
 import io.balsa.client.Key;
-import io.balsa.client.KeyValue;
 import io.balsa.client.Lease;
 import io.balsa.client.LeaseLoss;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
-import io.balsa.client.TxnList;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
@@ -35,31 +33,29 @@ import org.jspecify.annotations.Nullable;
  * leaves the queue.
  */
 final class PermitAttempt {
-    /** The servers cannot run the transaction: one is not upgraded yet, or there are too many keys to count. */
-    private static final Set<String> UNSUPPORTED = Set.of("bad_request", "not_known_to_all", "too_large");
+    /** The servers cannot run the transaction: one is not upgraded yet, there are too many keys, or the store is full. */
+    private static final Set<String> UNSUPPORTED =
+            Set.of("bad_request", "not_known_to_all", "too_large", "space_quota");
 
     private final ClientParts parts;
     private final LockSpec lock;
     private final Participants permits;
     private final @Nullable RenewingLease entry;
     private final TxnRequest txn;
-    /** The first key with the permits' prefix, if the transaction has listed one. */
-    private volatile List<KeyValue> first = List.of();
 
     private boolean isSupported = true;
 
-    private PermitAttempt(
-            PermitQueue queue, @Nullable Held entry, List<TxnComparison> conditions, List<TxnStep> reads) {
+    private PermitAttempt(PermitQueue queue, @Nullable Held entry, List<TxnComparison> conditions) {
         this.parts = queue.parts();
         this.lock = queue.lock();
         this.permits = queue.permits();
         this.entry = entry == null ? null : ((HeldLock) entry).lease();
-        List<TxnStep> then = new ArrayList<>(reads);
+        List<TxnStep> then = new ArrayList<>();
         if (entry != null) {
             then.add(TxnStep.unlock(lock.name(), entry.fence()));
         }
         then.add(TxnStep.append(Key.of(permits.prefix()), permits.value(), Lifetime.granted(lock.ttl())));
-        this.txn = new TxnRequest(conditions, then, reads);
+        this.txn = new TxnRequest(conditions, then, List.of());
     }
 
     /**
@@ -69,18 +65,17 @@ final class PermitAttempt {
      */
     static PermitAttempt shared(PermitQueue queue, @Nullable Held entry, String value) {
         TxnComparison turn = TxnComparison.queueValues(queue.lock().name(), entry == null ? 0 : entry.fence(), value);
-        return new PermitAttempt(queue, entry, List.of(turn), List.of());
+        return new PermitAttempt(queue, entry, List.of(turn));
     }
 
     /**
-     * Creates an attempt that succeeds if nobody precedes the caller, and not all permits are taken.
+     * Creates an attempt that succeeds if nobody precedes the caller, not all permits are taken, and their holders agree on their number.
      *
      * @param entry the caller's queue entry, or null if it has none
      */
     static PermitAttempt limited(PermitQueue queue, @Nullable Held entry) {
         TxnComparison turn = TxnComparison.holder(queue.lock().name(), entry == null ? 0 : entry.fence());
-        Participants permits = queue.permits();
-        return new PermitAttempt(queue, entry, List.of(turn, permits.areIncomplete()), List.of(permits.listFirst()));
+        return new PermitAttempt(queue, entry, List.of(turn, queue.permits().areIncomplete()));
     }
 
     /** Returns false if {@link #run} has found that only {@link PermitQueue#take} can get a permit. */
@@ -88,23 +83,18 @@ final class PermitAttempt {
         return isSupported;
     }
 
-    /** Returns the permit, or null if it has not got one. Throws if the other holders expect another number of permits. */
+    /** Returns the permit, or null if it has not got one. */
     @Nullable
     Permit run(Waiter waiter) {
         if (entry != null) {
             entry.expectEnd();
         }
         Permit permit = request(waiter);
-        boolean isUsable = false;
-        try {
-            permits.checkFirst(waiter, first);
-            isUsable = permit != null && permit.isAlive();
-            return isUsable ? permit : null;
-        } finally {
-            if (permit != null && !isUsable) {
-                permit.close();
-            }
+        if (permit != null && !permit.isAlive()) {
+            permit.close();
+            return null;
         }
+        return permit;
     }
 
     private @Nullable Permit request(Waiter waiter) {
@@ -129,9 +119,6 @@ final class PermitAttempt {
 
     private Optional<AppendResult> decode(
             boolean succeeded, long revision, List<TxnStep> operations, List<Object> results) {
-        if (!results.isEmpty() && results.getFirst() instanceof TxnList listed) {
-            first = listed.items();
-        }
         return succeeded ? Optional.of((AppendResult) results.getLast()) : Optional.empty();
     }
 

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Grants the permits of a semaphore: the head of the queue waits until fewer than all are taken. Immutable. */
 public final class SemaphoreQueue {
+    /** A caller that has queued for this long checks whether the others agree on the number of permits. */
+    private static final Duration CHECK_DELAY = Duration.ofMillis(250);
+
     private final ClientParts parts;
     private final String name;
     private final LockSpec queueLock;
@@ -56,6 +59,10 @@ public final class SemaphoreQueue {
         }
         CompletableFuture<Held> queued = parts.locks().acquireBlocking(queueLock, TimeLimit.FOREVER);
         try {
+            waiter.wakeOn(queued);
+            if (!waiter.await(queued::isDone, CHECK_DELAY)) {
+                boolean unused = permits.areComplete(waiter);
+            }
             Held first = queue.awaitHead(waiter, queued, head -> {
                 if (permits.areComplete(waiter)) {
                     throw exhausted(waiter);

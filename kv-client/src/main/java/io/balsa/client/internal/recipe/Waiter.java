@@ -27,6 +27,7 @@ import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.client.internal.watch.WatchRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +62,8 @@ public final class Waiter implements AutoCloseable {
     private volatile @Nullable NotAppliedException denial;
     private @Nullable Watch watch;
     private long requests;
+    /** The revision that the last long poll has reached. A proxy may drop the header that reports the newest one. */
+    private long polledRevision;
 
     public Waiter(ClientParts parts, String name, Duration wait) {
         this(parts, name, wait, failure -> {});
@@ -218,7 +221,7 @@ public final class Waiter implements AutoCloseable {
 
     /** Returns a revision that is no newer than what the next linearizable read will show. */
     long revision() {
-        return calls.defaults().newestRevision().getAsLong();
+        return Math.max(polledRevision, calls.defaults().newestRevision().getAsLong());
     }
 
     /**
@@ -228,7 +231,7 @@ public final class Waiter implements AutoCloseable {
      */
     boolean awaitChangeAfter(long revision, String prefix, Lease entry) {
         if (watch == null && !limit.isExpired()) {
-            CompletableFuture<Boolean> poll = calls.startLongPoll(
+            CompletableFuture<OptionalLong> poll = calls.startLongPoll(
                     KeyCalls.awaitChange(prefix, revision, TimeLimit.min(POLL, limit.left()), calls.defaults()));
             try {
                 wakeOn(poll);
@@ -236,7 +239,9 @@ public final class Waiter implements AutoCloseable {
             } finally {
                 poll.cancel(false);
             }
-            if (!entry.isAlive() || (!poll.isCompletedExceptionally() && poll.join())) {
+            OptionalLong changed = poll.isCompletedExceptionally() ? OptionalLong.empty() : poll.join();
+            polledRevision = changed.orElse(polledRevision);
+            if (changed.isPresent() || !entry.isAlive()) {
                 return true;
             }
         }

@@ -24,6 +24,7 @@ import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -133,16 +134,21 @@ public final class KeyCalls {
         return Requests.read("list", null, target, KeyPage::readChanges, options);
     }
 
-    /** Builds a long poll, whose result is whether a key with the prefix has changed after {@code revision}. */
-    public static Call<Boolean> awaitChange(String prefix, long revision, Duration wait, CallOptions given) {
+    /**
+     * Builds a long poll for a change of a key with the prefix after {@code revision}. Its result is the revision up to which
+     * it has reported changes, or empty if there was none.
+     */
+    public static Call<OptionalLong> awaitChange(String prefix, long revision, Duration wait, CallOptions given) {
         RequestTarget target = RequestTarget.path("/v1/watch")
                 .with("prefix", Key.of(prefix))
                 .with("from", revision + 1)
                 .with("wait", Math.max(1, wait.toMillis()) + "ms");
-        Operation.Decoder<Boolean> decoder = reply -> !JsonFields.of(reply)
-                .require("events")
-                .objects("events", event -> event)
-                .isEmpty();
+        Operation.Decoder<OptionalLong> decoder = reply -> {
+            JsonFields poll = JsonFields.of(reply).require("events");
+            return poll.objects("events", event -> event).isEmpty()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(poll.number("next") - 1);
+        };
         // The leader learns of a change first. One attempt may use half of the deadline.
         CallOptions options = given.withConsistency(Consistency.LEASE)
                 .withDeadline(wait.plusSeconds(1).multipliedBy(2));

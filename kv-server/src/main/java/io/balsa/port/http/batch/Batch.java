@@ -13,6 +13,7 @@ import io.balsa.node.Refusal;
 import io.balsa.node.ResultSizes;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
+import io.balsa.port.http.lease.Revocation;
 import io.balsa.port.http.server.Exchange;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.support.CommonParameters;
@@ -35,13 +36,15 @@ import org.jspecify.annotations.Nullable;
  * there after the last result of each round.
  *
  * <p>A transaction that returns values gets a later round of its own, so that it can be skipped once the response is full.
- * So does one that needs a check of the history first. The last round renews the new leases that need it.
+ * So does one that needs a check of the history first. A release bypasses flow control, so it waits for the rounds of the
+ * writes before it. The last round renews the new leases that need it.
  */
 final class Batch implements Runnable {
     private final NodeGateway gateway;
     private final Exchange exchange;
     private final Node node;
     private final long timeoutMillis;
+    private final Consistency consistency;
     private final Consumer<Batch> onComplete;
     private final List<BatchOperation> operations;
     private final Queue<BatchOperation> deferred = new ArrayDeque<>(0);
@@ -51,6 +54,9 @@ final class Batch implements Runnable {
     private long responseBytes;
     /** The part of {@link #responseBytes} that the response memory counts as collected. */
     private int collectedBytes;
+
+    /** The index of the first operation that belongs to no round yet. */
+    private int next;
 
     private boolean areLeasesRefreshed;
 
@@ -68,6 +74,7 @@ final class Batch implements Runnable {
         this.exchange = exchange;
         this.node = node;
         this.timeoutMillis = CommonParameters.timeoutMillis(exchange.parameters());
+        this.consistency = CommonParameters.consistency(exchange.parameters());
         this.onComplete = onComplete;
         this.operations = operations;
     }
@@ -80,16 +87,26 @@ final class Batch implements Runnable {
         return operations;
     }
 
-    void start(Consistency consistency) {
+    void start() {
+        startRound(timeoutMillis);
+    }
+
+    private void startRound(long millis) {
         pending.set(1);
-        for (BatchOperation operation : operations) {
+        boolean hasWrite = false;
+        for (; next < operations.size(); next++) {
+            BatchOperation operation = operations.get(next);
+            if (hasWrite && operation.write instanceof Revocation) {
+                break;
+            }
+            hasWrite |= operation.isWrite() && !(operation.write instanceof Revocation);
             if (operation.write instanceof Transaction txn && needsOwnRound(txn.command())) {
                 deferred.add(operation);
             } else if (operation.isWrite()) {
-                node.write(request(operation, timeoutMillis), receiver(operation));
+                node.write(request(operation, millis), receiver(operation));
             } else if (operation.key != null) {
                 pending.incrementAndGet();
-                node.read(new Query.Get(operation.key), consistency, timeoutMillis, new Get(operation));
+                node.read(new Query.Get(operation.key), consistency, millis, new Get(operation));
             }
         }
         operationCompleted();
@@ -127,31 +144,40 @@ final class Batch implements Runnable {
     public void run() {
         exchange.memory().releaseCollected(collectedBytes);
         collectedBytes = 0;
-        if (!startDeferred() && !refreshLeases()) {
+        if (!startNextRound() && !refreshLeases()) {
             onComplete.accept(this);
         }
     }
 
-    /** Starts the next deferred transaction, and returns whether there is one that fits the response and the timeout. */
-    private boolean startDeferred() {
-        BatchOperation next = deferred.poll();
-        if (next == null) {
+    /** Returns false if no operation is left that fits the response and the timeout. */
+    private boolean startNextRound() {
+        if (!deferred.isEmpty()
+                && (responseBytes >= BatchService.RESPONSE_BYTES_MAX
+                        || (responseBytes > 0 && exchange.memory().isScarce()))) {
+            return skipRest(Problems.batchFull(BatchService.RESPONSE_BYTES_MAX));
+        }
+        if (deferred.isEmpty() && next == operations.size()) {
             return false;
         }
         long leftMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - exchange.startNanos());
-        boolean isFull = responseBytes >= BatchService.RESPONSE_BYTES_MAX
-                || (responseBytes > 0 && exchange.memory().isScarce());
-        if (isFull || leftMillis <= 0) {
-            Problem skipped = isFull
-                    ? Problems.batchFull(BatchService.RESPONSE_BYTES_MAX)
-                    : gateway.responses.problem(Refusal.BUSY, null);
-            for (; next != null; next = deferred.poll()) {
-                next.problem = skipped;
-            }
-            return false;
+        if (leftMillis <= 0) {
+            return skipRest(gateway.responses.problem(Refusal.BUSY, null));
         }
-        start(next, request(next, leftMillis));
+        BatchOperation txn = deferred.poll();
+        if (txn == null) {
+            startRound(leftMillis);
+        } else {
+            start(txn, request(txn, leftMillis));
+        }
         return true;
+    }
+
+    private boolean skipRest(Problem reason) {
+        deferred.addAll(operations.subList(next, operations.size()));
+        deferred.forEach(skipped -> skipped.problem = Objects.requireNonNullElse(skipped.problem, reason));
+        deferred.clear();
+        next = operations.size();
+        return false;
     }
 
     private void start(BatchOperation txn, WriteRequest request) {

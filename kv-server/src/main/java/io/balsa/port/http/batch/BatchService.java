@@ -22,7 +22,6 @@ import io.balsa.port.http.server.RequestHead;
 import io.balsa.port.http.server.Route;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
-import io.balsa.port.http.support.CommonParameters;
 import io.balsa.port.http.support.KeyJson;
 import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.support.Problems;
@@ -78,7 +77,6 @@ public final class BatchService implements Service {
     }
 
     private void start(Exchange exchange, ByteBuffer body) {
-        Consistency consistency = CommonParameters.consistency(exchange.parameters());
         Arrival arrival = new Arrival(exchange.startNanos(), exchange.mayBeDeserted());
         List<BatchOperation> operations =
                 BinaryBatchReader.accepts(exchange.head().contentType())
@@ -100,7 +98,7 @@ public final class BatchService implements Service {
         }
         Batch batch = new Batch(gateway, exchange, node, operations, responder);
         exchange.delegate();
-        batch.start(consistency);
+        batch.start();
     }
 
     /** Sends the response, after every operation has its result. */

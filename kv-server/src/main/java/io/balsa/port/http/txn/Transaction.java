@@ -7,8 +7,10 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.TxnOperation;
 import io.balsa.kv.TxnResult;
 import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.support.KeyJson;
+import io.balsa.port.http.support.Problems;
 import io.balsa.port.http.support.RoutePermission;
 import io.balsa.port.http.support.Write;
 import java.nio.ByteBuffer;
@@ -16,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A transaction, whose result has one entry for each operation of the branch that was taken. */
 public record Transaction(Command.Txn command) implements Write {
@@ -26,6 +29,19 @@ public record Transaction(Command.Txn command) implements Write {
 
     List<TxnOperation> branch(Outcome outcome) {
         return ((Outcome.Transacted) outcome).succeeded() ? command.then() : command.otherwise();
+    }
+
+    @Override
+    public @Nullable Problem problem(Outcome outcome) {
+        boolean mayBeConflict = outcome instanceof Outcome.PreconditionFailed
+                && command.operations()
+                        .anyMatch(step -> step instanceof TxnOperation.Unlock || step instanceof TxnOperation.Append);
+        return mayBeConflict
+                ? Problems.preconditionFailed(
+                        "a released lock has keys attached to its lease, an appended key exists or is written again, or a"
+                                + " key with 'keepLease' does not exist; nothing was changed",
+                        0)
+                : Problems.of(outcome);
     }
 
     @Override

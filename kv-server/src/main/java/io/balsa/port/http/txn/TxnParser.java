@@ -142,7 +142,7 @@ public final class TxnParser {
             throw fields.invalid("'fence' is allowed only with 'lock'");
         }
         List<String> given = new ArrayList<>(COMPARISONS);
-        given.removeIf(name -> !fields.has(name));
+        given.removeIf(name -> !fields.has(name) || (name.equals("value") && fields.has("count")));
         if (given.isEmpty()) {
             throw fields.invalid("a condition requires one of: " + String.join(", ", COMPARISONS));
         }
@@ -152,7 +152,11 @@ public final class TxnParser {
         String name = given.get(0);
         TxnCondition.Relation relation = relation(fields);
         if (name.equals("count")) {
-            return new TxnCondition.CompareCount(prefix(fields), relation, notNegative(fields, name, ""));
+            return new TxnCondition.CompareCount(
+                    prefix(fields),
+                    relation,
+                    notNegative(fields, name, ""),
+                    fields.has("value") ? value(fields) : null);
         }
         if (fields.has("prefix") || relation != TxnCondition.Relation.EQUAL) {
             return comparison(fields, name, relation);

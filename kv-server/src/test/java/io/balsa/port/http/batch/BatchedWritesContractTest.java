@@ -126,6 +126,18 @@ class BatchedWritesContractTest {
     }
 
     @Test
+    void aReleaseWaitsForTheWritesBeforeIt() {
+        String fence = "'fence':'last="
+                + result("{'op':'lock','name':'last','ttl':'99s'}").path("fence") + "'";
+        Response response = batch(
+                server,
+                "{'op':'txn'," + fence + ",'txn':{'then':[{'get':{'key':'a'}}]}}",
+                "{'op':'unlock'," + fence + "}",
+                "{'op':'lock','name':'last','ttl':'99s'}");
+        assertThat(response.json().findValuesAsString("status")).containsExactly("200", "200", "201");
+    }
+
+    @Test
     void aTransactionIsFoundAfterAByteOrderMark() {
         byte[] body = json("\uFEFF{'operations':[{'op':'txn','txn':{'then':[{'put':{'key':'ü','value':'}'}}]}}]}");
         assertThat(server.send("POST", "/v1/batch", body)

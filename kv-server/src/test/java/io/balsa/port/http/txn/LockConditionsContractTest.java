@@ -93,6 +93,9 @@ class LockConditionsContractTest {
         assertThat(holds("{'prefix':'c/','count':2}", "{'prefix':'c/','count':0,'compare':'>'}"))
                 .isTrue();
         assertThat(holds("{'prefix':'c/','count':1}")).isFalse();
+        assertThat(holds("{'prefix':'c/','count':2,'value':'x'}", "{'prefix':'none/','count':0,'value':'x'}"))
+                .isTrue();
+        assertThat(holds("{'prefix':'c/','count':2,'value':'y'}")).isFalse();
     }
 
     @ParameterizedTest
