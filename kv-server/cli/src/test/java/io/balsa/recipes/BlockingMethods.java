@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 final class BlockingMethods {
     /** The methods that wait for no server. Any new method counts as blocking until it is listed here. */
     private static final Pattern LOCAL = Pattern.compile(".*\\.(toString|ttl|elect|onChange)"
-            + "|BalsaClient\\.(counter|typed|register|lock|readWriteLock|semaphore|barrier|access|history|at)"
+            + "|BalsaClient\\.(counter|typed|register|lock|readWriteLock|semaphore|barrier|access|history|at|watchLocks)"
             + "|DistributedLock\\.(name|value)|RevisionView\\.revision"
             + "|LeaderElection\\.(isLeader|rejection|lastError|checkFailure|stepDown)"
-            + "|Registration\\.(isConfirmed|lastError|close)"
+            + "|Registration\\.(isConfirmed|lastError|update|close)"
             + "|CachedPrefix\\.(get|snapshot|revision|staleFor|wasEmptied|close)");
 
     private static final Codec<String> TEXT =

@@ -275,7 +275,8 @@ public final class Campaign extends Supervisor.Task {
             if (checkFailure != null) {
                 won.explain(Tenure.Cause.CHECK_FAILED, checkFailure.summary());
             }
-            if (isClosed() || !isHealthy) {
+            // A withdrawal that failed halfway may have closed the lock, which then never interrupts the task.
+            if (isClosed() || !isHealthy || !won.isAlive()) {
                 return;
             }
             held = won;
