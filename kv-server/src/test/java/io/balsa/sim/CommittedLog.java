@@ -46,6 +46,9 @@ final class CommittedLog {
     private Membership membership = Membership.NONE;
     private long termOfLastStamp;
 
+    /** A leader with an injected divergence may believe that history is off, and then proposes no stamps. */
+    final Set<Long> termsOfDivergedLeaders = new TreeSet<>();
+
     /** @param keys a live view of all keys that clients may write */
     CommittedLog(int idempotencyRecordsMax, Collection<Key> keys) {
         this.reference = new Reference(idempotencyRecordsMax);
@@ -122,7 +125,10 @@ final class CommittedLog {
             termOfLastStamp = entry.term();
         }
         require(
-                revision() == revisionBefore || timeOf(revision()) == 0 || termOfLastStamp == entry.term(),
+                revision() == revisionBefore
+                        || timeOf(revision()) == 0
+                        || termOfLastStamp == entry.term()
+                        || termsOfDivergedLeaders.contains(entry.term()),
                 "LeadersStampTheirOwnChanges",
                 "%s got the time of a stamp from term %d",
                 entry.id(),

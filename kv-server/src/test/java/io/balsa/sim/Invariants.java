@@ -102,6 +102,9 @@ final class Invariants implements Checks {
         Membership before = last.membership;
         last.membership = raft.membership();
         long commitIndex = raft.commitIndex();
+        if (raft.isLeader() && server.diverged()) {
+            simulation.committed.termsOfDivergedLeaders.add(raft.currentTerm());
+        }
         require(
                 commitIndex >= last.commitIndex,
                 "Monotonicity",

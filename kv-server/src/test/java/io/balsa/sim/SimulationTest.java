@@ -149,6 +149,14 @@ class SimulationTest {
                 .containsKeys("write", "read");
     }
 
+    @Test
+    @Tag("extended")
+    void divergedLeaderMayOmitItsStamps() {
+        assertThat(Simulation.run(9_614_124, FrozenRuns.features(15_000_000_000L))
+                        .counts())
+                .containsKeys("state diverged", "write", "read");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")
