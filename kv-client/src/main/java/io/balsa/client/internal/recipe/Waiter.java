@@ -239,7 +239,7 @@ public final class Waiter implements AutoCloseable {
             } finally {
                 poll.cancel(false);
             }
-            OptionalLong changed = poll.isCompletedExceptionally() ? OptionalLong.empty() : poll.join();
+            OptionalLong changed = poll.isCompletedExceptionally() ? OptionalLong.empty() : poll.resultNow();
             polledRevision = changed.orElse(polledRevision);
             if (changed.isPresent() || !entry.isAlive()) {
                 return true;
