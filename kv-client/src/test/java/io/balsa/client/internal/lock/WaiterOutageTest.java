@@ -232,10 +232,13 @@ final class WaiterOutageTest {
     @Test
     @Tag("extended")
     void waitsOfOneClientAllResumeSoonAfterAFailover() {
+        List<Sent> polls = new ArrayList<>();
         for (int i = 0; i < 4; i++) { // Further waits would share a watch.
             var unused = lock().acquireAsync(FOREVER);
+            client.next("/v1/locks").respond(granted(202, "lease"));
+            polls.add(client.next("/v1/locks/job?place=7"));
         }
-        client.rest().forEach(request -> request.respond(granted(202, "lease")));
+        polls.forEach(poll -> poll.respond(NO_LEADER));
         run(50, request -> NO_LEADER);
 
         Response held = Response.problem(409, "lock_held", "not_applied", false);
