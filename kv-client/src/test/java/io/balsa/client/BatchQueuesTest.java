@@ -21,7 +21,7 @@ final class BatchQueuesTest {
     @AfterEach
     void close() {
         calls.parts.calls().rejectNew();
-        calls.parts.calls().close();
+        calls.close();
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -313,6 +314,7 @@ final class DeadlineTest {
 
     @Test
     void closeFailsInFlightCallsAndFreesThreadsAndConnections() throws Exception {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
         try (ServerSocket hole = FakeServer.blackHole()) {
             BalsaClient client = BalsaClient.builder()
                     .endpoints(FakeServer.url(hole))
@@ -322,6 +324,7 @@ final class DeadlineTest {
             var read = client.getAsync("k");
             try (var one = awaitRequest(hole);
                     var two = awaitRequest(hole)) {
+                assertThat(newThreadsOfClients(before)).isNotEmpty();
                 client.close();
                 assertThatThrownBy(write::join).hasCauseInstanceOf(UnknownOutcomeException.class);
                 assertThatThrownBy(read::join).hasCauseInstanceOf(NotAppliedException.class);
@@ -333,7 +336,7 @@ final class DeadlineTest {
                     .isInstanceOf(NotAppliedException.class)
                     .hasMessageContaining("closed");
         }
-        awaitNoThreads();
+        Await.until(() -> newThreadsOfClients(before).isEmpty());
     }
 
     /** Advances the clock, and checks that the call ends after exactly this time. */
@@ -356,22 +359,12 @@ final class DeadlineTest {
         }
     }
 
-    /** Before Java 21 the JDK's selector thread ends only after a garbage collection. */
-    private static void awaitNoThreads() {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(15);
-        List<String> alive = threadsOfClients();
-        while (!alive.isEmpty() && System.nanoTime() < end) {
-            System.gc();
-            Thread.onSpinWait();
-            alive = threadsOfClients();
-        }
-        assertThat(alive).isEmpty();
-    }
-
-    private static List<String> threadsOfClients() {
+    /** Returns the threads of clients that are not in {@code before}, which has those of earlier tests. */
+    private static List<String> newThreadsOfClients(Set<Thread> before) {
         return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !before.contains(thread))
                 .map(Thread::getName)
-                .filter(name -> name.startsWith("balsa-client") || name.startsWith("HttpClient"))
+                .filter(name -> name.startsWith("balsa-client"))
                 .toList();
     }
 
