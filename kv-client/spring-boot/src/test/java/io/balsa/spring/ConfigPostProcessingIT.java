@@ -187,6 +187,44 @@ class ConfigPostProcessingIT {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "NONE, unused=, true",
+        "NONE, spring.cloud.refresh.enabled=false, false",
+        "NONE, spring.cloud.bootstrap.enabled=true, false",
+        "OWN_BEAN, unused=, false"
+    })
+    void aPushUpdatesADerivedValueOrNamesItsSource(Encryption encryption, String setting, boolean isUpdated)
+            throws Exception {
+        files.push("application.yml", "password: hunter1");
+        List<Object> beans = new ArrayList<>(List.of(warnings, Refreshable.class));
+        beans.addAll(encryption.enable());
+        OwnPostProcessor.action = environment -> {
+            add(environment, "empty", Map.of());
+            add(environment, "login", Map.of("hash", "#" + environment.getProperty("password")));
+        };
+        try (Instance instance = files.start(List.of(setting), beans.toArray())) {
+            push("password: hunter2");
+            assertThat(instance.resolve("${hash}")).isEqualTo(isUpdated ? "#hunter2" : "#hunter1");
+            assertThat(warnings.messages)
+                    .hasSize(isUpdated ? 0 : 1)
+                    .allSatisfy(text -> assertThat(text).contains("[login]").doesNotContain("hunter"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, false", "CIPHER, true", "JASYPT, true", "OWN_BEAN, false"})
+    void aPushLogsNoWarningIfNothingIsDerived(Encryption encryption, boolean bootstrap) throws Exception {
+        files.push("application.yml", "password: '" + encryption.encrypt("first") + "'");
+        try (Instance _ = start(
+                encryption,
+                "spring.cloud.bootstrap.enabled=" + bootstrap,
+                "spring.cloud.refresh.enabled=" + (encryption != Encryption.NONE))) {
+            push("password: '" + encryption.encrypt("second") + "'");
+            assertThat(warnings.messages).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"balsa.endpoints", "balsa.token", "balsa.tls.trust", "balsa.config.enabled"})
     void aPostProcessorThatChangesTheConnectionFailsTheStartup(String name) {
         files.push("application.yml", "host: db1");

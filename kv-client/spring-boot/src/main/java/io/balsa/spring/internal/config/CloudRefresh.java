@@ -135,6 +135,10 @@ final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> 
         return steps;
     }
 
+    boolean runsPostProcessors() {
+        return !isUnsuitable;
+    }
+
     /** Returns whether a push decrypts {@code {cipher}} values. */
     boolean decrypts() {
         return !isUnsuitable || refresher instanceof LegacyContextRefresher;

@@ -137,7 +137,17 @@ final class ConfigUpdates {
         if (!names.isEmpty()) {
             LOG.info("Loaded the configuration of revision " + version.revision() + "; changed properties: "
                     + names.size());
+            warnOfFixedSources();
             target.changed(version.revision(), names);
+        }
+    }
+
+    /** Nothing shows what a value was derived from, so holding back a push for its sake would hold back all. */
+    private void warnOfFixedSources() {
+        List<String> fixed = cloud != null && cloud.runsPostProcessors() ? List.of() : copies.fixedSources();
+        if (!fixed.isEmpty()) {
+            LOG.warn("A push runs no post-processor in this application, so the property sources " + fixed
+                    + " keep their values. If one is derived from a changed property, restart the application");
         }
     }
 

@@ -15,6 +15,7 @@ import org.springframework.boot.env.OriginTrackedMapPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 
 /**
@@ -147,6 +148,20 @@ record Copies(
             }
             context.getEnvironment().getPropertySources().forEach(Libraries::clearCache);
         };
+    }
+
+    /**
+     * Returns the names of the derived sources with fixed values, which only their post-processors can update. Other
+     * kinds, such as Azure Key Vault's, get their values themselves.
+     */
+    List<String> fixedSources() {
+        return byName(context.getEnvironment()).values().stream()
+                .filter(source -> derived.contains(source.getName())
+                        && !source.getName().equals(DECRYPTED)
+                        && Libraries.unwrap(source) instanceof MapPropertySource fixed
+                        && !fixed.getSource().isEmpty())
+                .map(PropertySource::getName)
+                .toList();
     }
 
     /** Removes the sources that a rejected version has added. The next refresh replaces the decrypted values itself. */
