@@ -23,6 +23,7 @@ import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.request.MemberCalls;
 import io.balsa.client.internal.request.RaftElectionCalls;
 import io.balsa.client.internal.request.TxnCalls;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Utf8;
 import io.balsa.client.internal.watch.WatchRequest;
 import java.io.IOException;
@@ -1684,7 +1685,15 @@ public final class BalsaClient implements AutoCloseable {
 
     private Call<TxnResult> commitCall(Txn txn, CallOption... given) {
         CallOptions options = resolve(given);
-        return TxnCalls.commit(Objects.requireNonNull(txn, "txn is null").request, TxnResult::new, options);
+        Call<TxnResult> call =
+                TxnCalls.commit(Objects.requireNonNull(txn, "txn is null").request, TxnResult::new, options);
+        if (txn.grantors.isEmpty()) {
+            return call;
+        }
+        // Another cluster may have given the same fencing tokens to other holders.
+        Cluster current = calls.cluster();
+        return call.onlyIn(
+                txn.grantors.stream().filter(Cluster::isReplaced).findAny().orElse(current));
     }
 
     private static WatchRequest request(Watched what) {

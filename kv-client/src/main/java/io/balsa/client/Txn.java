@@ -1,9 +1,11 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.lock.HeldLock;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.TxnComparison;
 import io.balsa.client.internal.protocol.TxnRequest;
 import io.balsa.client.internal.protocol.TxnStep;
+import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,8 +30,12 @@ import java.util.Objects;
 public final class Txn {
     final TxnRequest request;
 
-    private Txn(TxnRequest request) {
+    /** The clusters that have granted the locks in the conditions. */
+    final List<Cluster> grantors;
+
+    private Txn(TxnRequest request, List<Cluster> grantors) {
         this.request = request;
+        this.grantors = grantors;
     }
 
     /**
@@ -40,10 +46,14 @@ public final class Txn {
      */
     public static Txn when(TxnCondition... conditions) {
         List<TxnComparison> all = new ArrayList<>(Objects.requireNonNull(conditions, "conditions is null").length);
+        List<Cluster> grantors = new ArrayList<>();
         for (TxnCondition condition : conditions) {
             all.add(condition.comparison);
+            if (condition.grantor != null) {
+                grantors.add(condition.grantor);
+            }
         }
-        return new Txn(new TxnRequest(all, List.of(), List.of()));
+        return new Txn(new TxnRequest(all, List.of(), List.of()), grantors);
     }
 
     /**
@@ -53,7 +63,9 @@ public final class Txn {
      * @return the modified copy
      */
     public Txn then(TxnOperation... operations) {
-        return new Txn(new TxnRequest(request.conditions(), joined(request.then(), operations), request.otherwise()));
+        return new Txn(
+                new TxnRequest(request.conditions(), joined(request.then(), operations), request.otherwise()),
+                grantors);
     }
 
     /**
@@ -63,7 +75,9 @@ public final class Txn {
      * @return the modified copy
      */
     public Txn otherwise(TxnOperation... operations) {
-        return new Txn(new TxnRequest(request.conditions(), request.then(), joined(request.otherwise(), operations)));
+        return new Txn(
+                new TxnRequest(request.conditions(), request.then(), joined(request.otherwise(), operations)),
+                grantors);
     }
 
     private static List<TxnStep> joined(List<TxnStep> first, TxnOperation... more) {
@@ -231,13 +245,17 @@ public final class Txn {
     }
 
     /**
-     * Tests whether a lock is still held. A transaction with several such conditions is fenced by several locks.
+     * Tests whether a lock is still held. A transaction with several such conditions is fenced by several locks. If the
+     * cluster that granted the lock was replaced, the transaction fails with the code {@code lease_not_found}.
      *
      * @param lock the lock, or the leadership of an election
      * @return the condition
      */
     public static TxnCondition held(Held lock) {
-        return held(Objects.requireNonNull(lock, "lock is null").name(), lock.fence());
+        TxnCondition byToken = held(Objects.requireNonNull(lock, "lock is null").name(), lock.fence());
+        return lock instanceof HeldLock own
+                ? new TxnCondition(byToken.comparison, own.lease().grantor())
+                : byToken;
     }
 
     /**

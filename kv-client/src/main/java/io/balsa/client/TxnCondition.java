@@ -1,6 +1,8 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.protocol.TxnComparison;
+import io.balsa.client.internal.routing.Cluster;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable condition in a transaction. The static methods of {@link Txn} create conditions that test one key for
@@ -10,8 +12,16 @@ import io.balsa.client.internal.protocol.TxnComparison;
 public final class TxnCondition {
     final TxnComparison comparison;
 
+    /** The cluster that has granted the lock which this condition tests, or null if that is unknown or there is none. */
+    final @Nullable Cluster grantor;
+
     TxnCondition(TxnComparison comparison) {
+        this(comparison, null);
+    }
+
+    TxnCondition(TxnComparison comparison, @Nullable Cluster grantor) {
         this.comparison = comparison;
+        this.grantor = grantor;
     }
 
     /**
