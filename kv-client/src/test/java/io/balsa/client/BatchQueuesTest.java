@@ -8,6 +8,7 @@ import io.balsa.client.internal.request.LeaseCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,86 @@ final class BatchQueuesTest {
         calls.advanceMillis(110);
 
         calls.next("/v1/kv?key=second");
+    }
+
+    @Test
+    void aFewCallersOnASlowLinkDoNotWaitForEachOther() {
+        release(1);
+        respondAfter(50, calls.next("/v1/leases/1?"));
+
+        for (int lease = 2; lease <= 17; lease++) {
+            release(lease);
+            calls.next("/v1/leases/" + lease + "?");
+        }
+        release(18);
+        assertThat(calls.rest()).isEmpty();
+    }
+
+    @Test
+    void oneFastResponseShowsThatTheLinkIsNotSlow() {
+        release(1);
+        respondAfter(0, calls.next("/v1/leases/1?"));
+        release(2);
+        respondAfter(50, calls.next("/v1/leases/2?"));
+
+        release(3);
+        calls.next("/v1/leases/3?");
+        release(4);
+        assertThat(calls.rest()).isEmpty();
+    }
+
+    @Test
+    void manyCallersOnASlowLinkStillShareABatch() {
+        IntStream.rangeClosed(1, 17).forEach(this::release);
+        respondAfter(50, calls.next("/v1/leases/1?"));
+        calls.next("/v1/batch");
+
+        release(18);
+        assertThat(calls.rest()).isEmpty();
+    }
+
+    @Test
+    void plainPutsOnASlowLinkWaitForEachOtherButNotForATransaction() {
+        try (ScriptedCalls slow = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
+            var unused = slow.put("first");
+            Sent first = slow.next("/v1/kv/first");
+            slow.advanceMillis(50);
+            first.respond(Response.written(1));
+
+            unused = slow.put("second");
+            slow.next("/v1/kv/second");
+            unused = slow.put("third", CallOption.exactlyOnce());
+            assertThat(slow.rest()).isEmpty();
+
+            var unusedToo =
+                    ClientInternals.client(slow.parts).commitAsync(Txn.when().then(Txn.increment("n", 1)));
+            slow.next("/v1/batch");
+            unused = slow.put("fourth", CallOption.exactlyOnce());
+            slow.next("/v1/kv/fourth");
+            slow.calls.rejectNew();
+            slow.calls.close();
+        }
+    }
+
+    @Test
+    void aReleaseIsRepeatedWithoutAnIdempotencyKey() {
+        release(1);
+        Sent lost = calls.next("/v1/leases/1?");
+        assertThat(lost.request.headers()).doesNotContainKey("Idempotency-Key");
+
+        lost.respond(Response.drop());
+        calls.advanceMillis(100);
+
+        assertThat(calls.rest()).isNotEmpty();
+    }
+
+    private void release(int lease) {
+        var unused = calls.calls.startInternal(LeaseCalls.release(lease, calls.calls.defaults()));
+    }
+
+    private void respondAfter(int millis, Sent release) {
+        calls.advanceMillis(millis);
+        release.respond(Response.json(200, "{\"deleted\":0,\"revision\":1}"));
     }
 
     @Test

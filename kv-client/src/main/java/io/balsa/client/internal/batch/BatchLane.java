@@ -36,6 +36,15 @@ public final class BatchLane {
      */
     static final int REQUESTS_MAX = 4;
 
+    /**
+     * On a slow link, up to this many callers send their writes without waiting for each other. That would double their
+     * latency, and save little work. A lane that has only had plain writes always batches them.
+     */
+    private static final int FEW_CALLERS_MAX = 16;
+
+    /** A link is slow if no response has been faster than this. */
+    private static final long SLOW_LINK_NANOS = Duration.ofMillis(5).toNanos();
+
     /** Limits the writes with IDs that pile up at a paused server, whose sessions could evict each other. */
     public static final int SESSIONS_MAX = 8 * OPERATIONS_MAX;
 
@@ -84,6 +93,11 @@ public final class BatchLane {
     /** Whether a write that cannot be repeated has been queued since the queue was last empty. */
     private boolean hasUnrepeatable;
 
+    private boolean hasOnlyPlainWrites = true;
+    private long responseNanosMin = Long.MAX_VALUE;
+    /** Whether, at the last response, the link was slow and at most {@link #FEW_CALLERS_MAX} operations were unsent or in it. */
+    private boolean isSlowWithFewCallers;
+
     private boolean sending;
     /** The slot of the latest empty batch that tests a format, or null. */
     private @Nullable Slot test;
@@ -108,6 +122,7 @@ public final class BatchLane {
     void enter(BatchedExchange exchange) {
         synchronized (this) {
             hasUnrepeatable = (hasUnrepeatable && !waiting.isEmpty()) || !exchange.batchEntry.isRepeatable();
+            hasOnlyPlainWrites &= exchange.batchEntry.isPlainWrite();
             waiting.add(exchange);
             waitingBytes += exchange.batchEntry.bytesMax();
         }
@@ -224,7 +239,19 @@ public final class BatchLane {
             return requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
         boolean isFull = waiting.size() >= operationsMax() || waitingBytes >= BYTES_MAX;
-        return (requests == 0 || (requests < REQUESTS_MAX && isFull)) && sessionsInUse() < SESSIONS_MAX;
+        int requestsMax = isSlowWithFewCallers && !hasOnlyPlainWrites ? FEW_CALLERS_MAX : isFull ? REQUESTS_MAX : 1;
+        return requests < requestsMax && sessionsInUse() < SESSIONS_MAX;
+    }
+
+    /** Learns from a response how slow the link is, and how many callers there are. */
+    private void measure(Slot slot, int operations) {
+        if (queue.writes()) {
+            synchronized (this) {
+                responseNanosMin = Math.min(responseNanosMin, timer.nanoTime() - slot.takenAtNanos);
+                isSlowWithFewCallers =
+                        responseNanosMin >= SLOW_LINK_NANOS && operations + waiting.size() <= FEW_CALLERS_MAX;
+            }
+        }
     }
 
     // Guarded by this.
@@ -244,6 +271,9 @@ public final class BatchLane {
             request.abort();
         }
         var unused = request.reply().whenComplete((reply, failure) -> {
+            if (reply != null) {
+                measure(slot, 1);
+            }
             slot.release();
             exchange.end(reply, failure);
         });
@@ -404,6 +434,7 @@ public final class BatchLane {
                 operations.forEach(operation -> operation.end(null, failure));
                 slot.release();
             } else {
+                measure(slot, operations.size());
                 delivery.accept(() -> deliver(reply), slot::release);
             }
         }

@@ -105,6 +105,11 @@ public record BatchEntry(
         return new BatchEntry(queue, op, key, value, condition, lifetime, fence, null, id, timeout);
     }
 
+    /** Returns whether this is a put or a delete without a fencing token, a TTL or a lease. */
+    public boolean isPlainWrite() {
+        return (op == Op.PUT || op == Op.DELETE) && fence == null && lifetime == null;
+    }
+
     public boolean isRepeatable() {
         return !queue.writes() || op == Op.REVOKE || writeId != null || idempotencyKey != null;
     }
