@@ -38,6 +38,11 @@ public final class FailureCodes {
                 || (failure instanceof UnknownOutcomeException && code(failure).equals(Cluster.REPLACED));
     }
 
+    /** Returns whether the call has ended with a response that is not Balsa's, such as a proxy's denial. */
+    public static boolean isFromProxy(Throwable failure) {
+        return code(failure).startsWith("http_");
+    }
+
     /** Returns whether closing the client, which also gives up its leases, explains a failure. */
     public static boolean isCausedByClose(Throwable failure) {
         return AFTER_CLOSE.contains(code(failure));

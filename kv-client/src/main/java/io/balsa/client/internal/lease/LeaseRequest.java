@@ -3,6 +3,7 @@ package io.balsa.client.internal.lease;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.UnknownOutcomeException;
 import io.balsa.client.internal.call.Call;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
@@ -74,7 +75,9 @@ public final class LeaseRequest<R, T> {
             CompletableFuture<R> response = sender.apply(request);
             var unused = response.whenComplete((_, failure) -> {
                 if (failure instanceof UnknownOutcomeException) {
-                    leases.releases().undo(lock, call, granted, cluster, ttl);
+                    // A proxy may always reject this route, which the recipes can do without.
+                    boolean mayBeBlocked = call.operation().takesPermit() && FailureCodes.isFromProxy(failure);
+                    leases.releases().undo(mayBeBlocked ? null : lock, call, granted, cluster, ttl);
                 }
             });
             return response;

@@ -54,9 +54,8 @@ public final class LeaseRevoker {
                 reason == null ? calls.defaults() : calls.defaults().withIdempotencyKey(reason.toIdempotencyKey());
         Cleanup<Long> revocation =
                 new Cleanup<>(LeaseCalls.release(lease, options).onlyIn(grantor), ttl, (keys, failure) -> {
-                    boolean proxyMayObjectToText = reason != null
-                            && failure != null
-                            && FailureCodes.code(failure).startsWith("http_");
+                    boolean proxyMayObjectToText =
+                            reason != null && failure != null && FailureCodes.isFromProxy(failure);
                     return proxyMayObjectToText ? revoke(lease, grantor, ttl, null) : null;
                 });
         revocation.send();
@@ -74,9 +73,11 @@ public final class LeaseRevoker {
      *
      * <p>Each repetition that arrives renews the entry. If their responses are lost, the repetitions therefore end after
      * one TTL, and the entry expires after another.
+     *
+     * @param lock the name of the lock, or null if its next acquisition must not wait for this; see {@link #pending}
      */
     public <R> void undo(
-            String lock,
+            @Nullable String lock,
             Call<R> request,
             Function<R, LeaseCalls.@Nullable Granted> granted,
             Cluster cluster,
@@ -85,7 +86,9 @@ public final class LeaseRevoker {
             LeaseCalls.Granted lease = response == null ? null : granted.apply(response);
             return lease == null ? null : revoke(lease.id(), cluster, ttl, ReleaseReason.UNUSED);
         });
-        track(lock, repetition.done);
+        if (lock != null) {
+            track(lock, repetition.done);
+        }
         repetition.sendLater();
     }
 

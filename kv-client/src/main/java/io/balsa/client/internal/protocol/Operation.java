@@ -67,7 +67,11 @@ public record Operation<T>(
     }
 
     public boolean grantsLease() {
-        return !reads && (verb.equals("lease") || verb.equals("lock") || verb.equals("permit"));
+        return !reads && (verb.equals("lease") || verb.equals("lock") || takesPermit());
+    }
+
+    public boolean takesPermit() {
+        return verb.equals("permit");
     }
 
     /** Creates a read that is never batched. */

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.recipe;
 
 import io.balsa.client.AppendResult;
+import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
 import io.balsa.client.Key;
 import io.balsa.client.Lease;
@@ -10,6 +11,7 @@ import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.lease.LeaseRequest;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.HeldLock;
@@ -21,6 +23,8 @@ import io.balsa.client.internal.protocol.TxnStep;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.request.TxnCalls;
 import io.balsa.client.internal.support.TimeLimit;
+import io.balsa.client.internal.write.ServerFeatures;
+import io.balsa.client.internal.write.ServerFeatures.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,9 +37,11 @@ import org.jspecify.annotations.Nullable;
  * leaves the queue.
  */
 final class PermitAttempt {
-    /** The servers cannot run the transaction: one is not upgraded yet, there are too many keys, or the store is full. */
-    private static final Set<String> UNSUPPORTED =
-            Set.of("bad_request", "not_known_to_all", "too_large", "space_quota");
+    /** A server is not upgraded yet. */
+    private static final Set<String> UNKNOWN_TO_SERVERS = Set.of("bad_request", "not_known_to_all");
+
+    /** The servers cannot run this one transaction: there are too many keys, or the store is full. */
+    private static final Set<String> OVER_LIMIT = Set.of("too_large", "space_quota");
 
     private final ClientParts parts;
     private final LockSpec lock;
@@ -43,13 +49,16 @@ final class PermitAttempt {
     private final @Nullable RenewingLease entry;
     private final TxnRequest txn;
 
-    private boolean isSupported = true;
+    private final ServerFeatures features;
+    private boolean isSupported;
 
     private PermitAttempt(PermitQueue queue, @Nullable Held entry, List<TxnComparison> conditions) {
         this.parts = queue.parts();
         this.lock = queue.lock();
         this.permits = queue.permits();
         this.entry = entry == null ? null : ((HeldLock) entry).lease();
+        this.features = parts.calls().cluster().features();
+        this.isSupported = features.has(null, Feature.TRANSACTIONS) && features.has(null, Feature.PERMITS);
         List<TxnStep> then = new ArrayList<>();
         if (entry != null) {
             then.add(TxnStep.unlock(lock.name(), entry.fence()));
@@ -78,7 +87,7 @@ final class PermitAttempt {
         return new PermitAttempt(queue, entry, List.of(turn, queue.permits().areIncomplete()));
     }
 
-    /** Returns false if {@link #run} has found that only {@link PermitQueue#take} can get a permit. */
+    /** Returns false if this or a recent attempt has found that only {@link PermitQueue#take} can get a permit. */
     boolean isSupported() {
         return isSupported;
     }
@@ -86,6 +95,9 @@ final class PermitAttempt {
     /** Returns the permit, or null if it has not got one. */
     @Nullable
     Permit run(Waiter waiter) {
+        if (!isSupported) {
+            return null;
+        }
         if (entry != null) {
             entry.expectEnd();
         }
@@ -99,12 +111,21 @@ final class PermitAttempt {
 
     private @Nullable Permit request(Waiter waiter) {
         try {
-            return waiter.retry(this::call, this::send);
-        } catch (NotAppliedException refused) {
-            isSupported = !UNSUPPORTED.contains(refused.code());
-            if (isSupported && !refused.code().equals("lock_held")) {
-                throw refused;
+            // A timeout with an unknown outcome may also be due to a proxy that rejects the route.
+            return waiter.retry(this::call, this::send, NotAppliedException.class::isInstance);
+        } catch (BalsaException failure) {
+            boolean isRefusal = failure instanceof NotAppliedException;
+            if (isRefusal && failure.code().equals("lock_held")) {
+                return null;
             }
+            if (FailureCodes.isFromProxy(failure)) {
+                features.markMissing(null, Feature.TRANSACTIONS); // If it was applied after all, it is being undone.
+            } else if (isRefusal && UNKNOWN_TO_SERVERS.contains(failure.code())) {
+                features.markMissing(null, Feature.PERMITS);
+            } else if (!(isRefusal ? OVER_LIMIT.contains(failure.code()) : FailureCodes.isTransient(failure))) {
+                throw failure;
+            }
+            isSupported = false;
             return null;
         }
     }

@@ -86,6 +86,11 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
         return waiter.get(queued);
     }
 
+    /** Grants the lease for {@link #take}. The caller must close it unless it calls that method. */
+    RenewingLease lease(Waiter waiter) {
+        return waiter.lease(lock.ttl()).forLock(lock.name());
+    }
+
     Optional<Holder> head(Waiter waiter) {
         return waiter.holder(lock.name());
     }
@@ -96,8 +101,7 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
      * revoking the lease removes or prevents the key.
      */
     @Nullable
-    Permit take(Waiter waiter, Held first) {
-        RenewingLease lease = waiter.lease(lock.ttl()).forLock(lock.name());
+    Permit take(Waiter waiter, Held first, RenewingLease lease) {
         Permit permit = null;
         try {
             Key key = permits.add(

@@ -7,6 +7,7 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
@@ -63,24 +64,51 @@ public final class ReadWriteQueue {
         if (permit != null) {
             return permit;
         }
-        if (waiter.limit().isExpired()) {
-            queue.awaitOwnReleases(waiter);
+        if (!direct.isSupported()) {
+            return passHead(waiter);
         }
-        LockSpec entry = queueLock.withValue(READER);
-        CompletableFuture<Held> queued =
-                parts.locks().acquireBlocking(direct.isSupported() ? entry.shared() : entry, TimeLimit.FOREVER);
+        CompletableFuture<Held> queued = join(waiter, queueLock.shared());
         try {
-            Held first = queue.awaitHead(waiter, queued, head -> {
-                if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
-                    throw timedOut(waiter, "a writer holds it or is waiting for it");
-                }
-            });
-            return direct.isSupported()
-                    ? PermitAttempt.shared(queue, first, READER).run(waiter)
-                    : queue.take(waiter, first);
+            PermitAttempt inTurn = PermitAttempt.shared(queue, awaitTurn(waiter, queued), READER);
+            permit = inTurn.run(waiter);
+            if (inTurn.isSupported()) {
+                return permit;
+            }
         } finally {
             Futures.discard(queued);
         }
+        return passHead(waiter);
+    }
+
+    /** Takes a permit without a {@link PermitAttempt}. Readers then pass the head one at a time, so each gets its lease first. */
+    private @Nullable Permit passHead(Waiter waiter) {
+        RenewingLease lease = queue.lease(waiter);
+        try {
+            CompletableFuture<Held> queued = join(waiter, queueLock);
+            try {
+                return queue.take(waiter, awaitTurn(waiter, queued), lease);
+            } finally {
+                Futures.discard(queued);
+            }
+        } catch (RuntimeException | Error failure) {
+            lease.close();
+            throw failure;
+        }
+    }
+
+    private CompletableFuture<Held> join(Waiter waiter, LockSpec lock) {
+        if (waiter.limit().isExpired()) {
+            queue.awaitOwnReleases(waiter);
+        }
+        return parts.locks().acquireBlocking(lock.withValue(READER), TimeLimit.FOREVER);
+    }
+
+    private Held awaitTurn(Waiter waiter, CompletableFuture<Held> queued) {
+        return queue.awaitHead(waiter, queued, head -> {
+            if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
+                throw timedOut(waiter, "a writer holds it or is waiting for it");
+            }
+        });
     }
 
     private @Nullable Held queueToWrite(Waiter waiter) {

@@ -76,7 +76,7 @@ public final class SemaphoreQueue {
                 }
                 long revision = waiter.revision();
                 if (!permits.areComplete(waiter)) {
-                    return first.isAlive() ? queue.take(waiter, first) : null;
+                    return first.isAlive() ? queue.take(waiter, first, queue.lease(waiter)) : null;
                 }
                 if (!waiter.awaitChangeAfter(revision, permits.prefix(), first)) {
                     throw exhausted(waiter);

@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -129,7 +130,13 @@ public final class Waiter implements AutoCloseable {
         }
     }
 
-    <R, T> T retry(Supplier<Call<R>> call, Function<Call<R>, CompletableFuture<T>> start) {
+    private <R, T> T retry(Supplier<Call<R>> call, Function<Call<R>, CompletableFuture<T>> start) {
+        return retry(call, start, _ -> true);
+    }
+
+    /** Runs calls until one succeeds. A transient failure that does not satisfy {@code mayRetry} is thrown too. */
+    <R, T> T retry(
+            Supplier<Call<R>> call, Function<Call<R>, CompletableFuture<T>> start, Predicate<BalsaException> mayRetry) {
         RetryPacer.Job job = parts.leases().newJob();
         while (true) {
             lifecycle.check(name);
@@ -143,6 +150,9 @@ public final class Waiter implements AutoCloseable {
                 if (limit.isExpired()) {
                     String message = name + ": timed out after " + limit + ": " + failure.getMessage();
                     throw calls.exceptions().notApplied("deadline", message, failure.attempts(), failure);
+                }
+                if (!mayRetry.test(failure)) {
+                    throw failure;
                 }
                 onRetry.accept(failure);
             }

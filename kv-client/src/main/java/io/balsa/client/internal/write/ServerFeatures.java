@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What reaches one cluster's servers, and returns from them, through any proxy in between. A status sets it, and an
@@ -19,10 +20,14 @@ public final class ServerFeatures {
     /** An older log index is refreshed before use, because the servers may have evicted sessions since then. */
     private static final long SINCE_AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** A feature that a proxy can block. It is tried again after a while, because proxies are reconfigured. */
+    /** A feature that can be missing. It is tried again after a while, because proxies are reconfigured and servers upgraded. */
     public enum Feature {
         BATCHES(10),
-        BINARY_BATCHES(60);
+        BINARY_BATCHES(60),
+        /** Any proxy passes {@code POST /v1/txn}. */
+        TRANSACTIONS(60),
+        /** All members support the transaction that takes a permit. */
+        PERMITS(10);
 
         private final long retryNanos;
 
@@ -37,7 +42,7 @@ public final class ServerFeatures {
         NOT_OFFERED
     }
 
-    private record Missing(Endpoint endpoint, Feature feature) {}
+    private record Missing(@Nullable Endpoint endpoint, Feature feature) {}
 
     private final LongSupplier nanoTime;
     private final Map<Missing, Long> missingUntilNanos = new ConcurrentHashMap<>();
@@ -54,12 +59,13 @@ public final class ServerFeatures {
         this.nanoTime = nanoTime;
     }
 
-    public boolean has(Endpoint endpoint, Feature feature) {
+    /** {@code endpoint} is null for a feature of the whole cluster. */
+    public boolean has(@Nullable Endpoint endpoint, Feature feature) {
         Long until = missingUntilNanos.isEmpty() ? null : missingUntilNanos.get(new Missing(endpoint, feature));
         return until == null || nanoTime.getAsLong() - until >= 0;
     }
 
-    public void markMissing(Endpoint endpoint, Feature feature) {
+    public void markMissing(@Nullable Endpoint endpoint, Feature feature) {
         long now = nanoTime.getAsLong();
         missingUntilNanos.values().removeIf(until -> now - until >= 0);
         missingUntilNanos.put(new Missing(endpoint, feature), now + feature.retryNanos);
