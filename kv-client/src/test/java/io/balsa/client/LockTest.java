@@ -157,6 +157,27 @@ final class LockTest {
     }
 
     @Test
+    void writerPollsFromItsLastEventIfAProxyDropsTheRevisionHeader() {
+        String reader = "{\"key\":\"rwlocks/job/01\",\"value\":\"1\",\"encoding\":\"utf8\",\"version\":1,"
+                + "\"createRevision\":1,\"modRevision\":1}";
+        List<String> polls = new CopyOnWriteArrayList<>();
+        server.script(request -> {
+            if (request.target().startsWith("/v1/watch")) {
+                polls.add(request.target());
+                return Response.json(200, "{\"events\":[{}],\"next\":51}");
+            }
+            boolean hasAdvanced = polls.stream().anyMatch(poll -> poll.contains("from=51"));
+            return request.target().startsWith("/v1/kv")
+                    ? Response.json(200, "{\"items\":[" + (hasAdvanced ? "" : reader) + "]}")
+                    : locks.respond(request);
+        });
+
+        try (Held writing = client.readWriteLock("job").acquireWrite(LONG)) {
+            assertThat(writing.fence()).isEqualTo(locks.queue().getFirst());
+        }
+    }
+
+    @Test
     void writesUnderALockCarryItsFencingToken() {
         Held held = client.lock("a b/ü").acquire(LONG);
         server.script(request -> request.header("If-Fence").isEmpty()

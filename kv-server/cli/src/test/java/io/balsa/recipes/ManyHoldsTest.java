@@ -170,6 +170,34 @@ final class ManyHoldsTest {
     }
 
     @Test
+    void sharedWaitWhoseEntryWasRevokedDoesNotTakeALaterHoldersTurn() throws Exception {
+        Held first = operator.lock("one").ttl(HOUR).acquire(LONG);
+        Held other = operator.lock("other").ttl(HOUR).acquire(LONG);
+        operator.lock("polled").ttl(HOUR).acquire(LONG);
+        try (BalsaClient client = server.operator()) {
+            IntStream.range(0, 4).forEach(_ -> {
+                var unused = client.lock("polled").acquireAsync(HOUR);
+            });
+            eventually(() -> server.waiters() >= 4);
+            CompletableFuture<Held> revoked = client.lock("one").ttl(HOUR).acquireAsync(HOUR);
+            eventually(() -> hasWaiter("one"));
+            CompletableFuture<Held> later = operator.lock("one").ttl(HOUR).acquireAsync(LONG);
+            eventually(() -> operator.lock("one").info().orElseThrow().queue().size() == 2);
+            operator.endLease(
+                    operator.lock("one").info().orElseThrow().queue().getFirst().lease());
+            first.close();
+            later.join();
+
+            // A further wait replaces the stream, whose start makes every wait look at its lock's holder.
+            CompletableFuture<Held> further = client.lock("other").acquireAsync(LONG);
+            eventually(() -> hasWaiter("other"));
+            other.close();
+            further.join();
+            assertThat(revoked).isNotDone();
+        }
+    }
+
+    @Test
     @Tag("extended")
     void renewalsShareLogEntriesAndARevokedLockIsLostAlone() throws Exception {
         try (BalsaClient client = clientOf(Role.named("app").with("many/", Right.LOCK))) {
