@@ -376,6 +376,20 @@ class ConfigPostProcessingIT {
     }
 
     @Test
+    void aCopyFromBeforeARestartHoldsBackThePush() {
+        files.push("application.yml", "password: " + Encryption.OWN_SOURCE.encrypt("first"));
+        Encryption.OWN_SOURCE.enable();
+        try (Instance instance = files.start(List.of(), warnings, Refreshable.class, RestartEndpoint.class);
+                ConfigurableApplicationContext restarted =
+                        instance.context.getBean(RestartEndpoint.class).doRestart()) {
+            files.push("application.yml", "password: plain");
+            eventually(() -> !warnings.messages.isEmpty() || !files.events.isEmpty());
+            assertThat(warnings.messages).singleElement().asString().contains("would hide the change of 'password'");
+            assertThat(restarted.getEnvironment().getProperty("password")).isEqualTo("first");
+        }
+    }
+
+    @Test
     void aRevertRemovesTheCopyOfARejectedValue() {
         files.push("application.yml", "db.port: 1");
         Encryption.OWN_SOURCE.enable();
