@@ -3,6 +3,7 @@ package io.balsa.benchmarks.jmh;
 import io.balsa.benchmarks.load.Keys;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
 import io.balsa.client.Held;
 import io.balsa.client.Key;
 import io.balsa.client.PutResult;
@@ -22,6 +23,8 @@ final class KeySpace implements AutoCloseable {
     private static final int DIGITS_PER_DELETE = 3;
 
     private static final int KEYS_PER_DELETE = 1000;
+    /** Cold servers on a busy machine can exceed the default deadline, which must not fail a trial outside its measurement. */
+    private static final CallOption UNTIMED = CallOption.deadline(Duration.ofMinutes(1));
 
     private final String prefix =
             "jmh-%08x/".formatted(ThreadLocalRandom.current().nextInt());
@@ -44,7 +47,7 @@ final class KeySpace implements AutoCloseable {
         Callers.start(LOADERS, caller -> {
                     int number = loaded.getAndIncrement();
                     return number < modRevisions.length
-                            ? remember(number, client.putAsync(key(number), values.next()))
+                            ? remember(number, client.putAsync(key(number), values.next(), UNTIMED))
                             : null;
                 })
                 .awaitEnd();
@@ -80,7 +83,7 @@ final class KeySpace implements AutoCloseable {
 
     /** Reads the store's revision. */
     long revision() {
-        return client.commit(Txn.when().then(Txn.get(key(0)))).revision();
+        return client.commit(Txn.when().then(Txn.get(key(0))), UNTIMED).revision();
     }
 
     private Key key(int number) {
@@ -90,7 +93,7 @@ final class KeySpace implements AutoCloseable {
     void deleteKeys() {
         for (int first = 0; first < Math.min(loaded.get(), modRevisions.length); first += KEYS_PER_DELETE) {
             String name = prefix + Keys.text(first);
-            client.deletePrefix(name.substring(0, name.length() - DIGITS_PER_DELETE));
+            client.deletePrefix(name.substring(0, name.length() - DIGITS_PER_DELETE), UNTIMED);
         }
     }
 
