@@ -1,7 +1,8 @@
 (ns jepsen.balsa.checker
   "Common checkers. A checker is a function of a test and its history. It returns a map whose :valid? is true, false or
   :unknown."
-  (:require [jepsen.balsa.history :as history]))
+  (:require [clojure.string :as str]
+            [jepsen.balsa.history :as history]))
 
 (def ^:private ok-min
   "A run is inconclusive if any kind of operation succeeded fewer times than this."
@@ -38,18 +39,21 @@
   [_test history]
   (let [by-f (update-vals (group-by :f (remove #(= :probe (:f %)) (history/completions history)))
                           #(merge {:ok 0, :fail 0, :info 0} (frequencies (map :type %))))
-        rare (keep (fn [[f {:keys [ok]}]] (when (< ok ok-min) f)) by-f)]
-    (cond-> {:valid? (if (and (seq by-f) (empty? rare)) true :unknown)
-             :by-f by-f}
-      (seq rare) (assoc :why (str "fewer than " ok-min " :ok operations: " (vec rare))))))
+        rare (for [[f {:keys [ok]}] by-f :when (< ok ok-min)] (str (name f) " has " ok))
+        why (cond
+              (empty? by-f) "no operation ran"
+              (seq rare) (str "each type of operation needs " ok-min " successes, but " (str/join ", " (sort rare))))]
+    (cond-> {:valid? (if why :unknown true), :by-f by-f}
+      why (assoc :why why))))
 
 (defn errors
-  "Counts the workload's calls (its requests to the store) by outcome. Also counts how many operations, including
-  availability probes, ended with each kind of error. The result is always valid."
+  "Counts the workload's calls (its requests to the store), and those without a result. Also counts how many operations,
+  including availability probes, ended with each kind of error. The result is always valid."
   [_test history]
-  {:valid? true
-   :calls (merge {:ok 0, :fail 0, :info 0} (frequencies (map :type (history/calls (remove #(= :probe (:f %)) history)))))
-   :by-error (frequencies (keep :error (history/completions history)))})
+  (let [outcomes (map :type (history/calls (remove #(= :probe (:f %)) history)))]
+    {:valid? true
+     :calls (merge {:total (count outcomes), :fail 0, :info 0} (frequencies (remove #{:ok} outcomes)))
+     :by-error (frequencies (keep :error (history/completions history)))}))
 
 (defn faults
   "Checks the nemesis operations. The result is invalid if one of them found an anomaly, such as an incomplete backup.

@@ -96,14 +96,15 @@
   (case valid? true 0, false 1, (:unknown nil) 2))
 
 (defn- report!
-  "Prints a summary of the results, and returns the verdict. Also prints the full results if full? is set or the run is not
-  valid."
+  "Prints a summary of the results, and returns the verdict. Also prints the full results if full? is set or the run is
+  invalid."
   [test {:keys [valid?] :as results} full?]
-  (when (or full? (not (true? valid?)))
+  (when (or full? (false? valid?))
     (pprint/pprint results))
   (run! println (progress/counts results))
   (run! println (progress/periods results))
   (println (progress/verdict test results))
+  (run! println (progress/reasons test results))
   (run! println (progress/files test))
   valid?)
 

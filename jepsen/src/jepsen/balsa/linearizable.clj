@@ -89,14 +89,14 @@
         verdict (verdict calls)]
     (condp instance? verdict
       LinearizabilityChecker$Verdict$Linearizable
-      {:valid? true, :calls (count calls)}
+      {:valid? true, :checked-calls-and-probes (count calls)}
 
       LinearizabilityChecker$Verdict$Violation
-      {:valid? false, :calls (count calls),
+      {:valid? false, :checked-calls-and-probes (count calls),
        :why (.explanation ^LinearizabilityChecker$Verdict$Violation verdict)}
 
       LinearizabilityChecker$Verdict$TooHard
-      {:valid? :unknown, :calls (count calls), :why (str "the search gave up: " verdict)})))
+      {:valid? :unknown, :checked-calls-and-probes (count calls), :why (str "the search gave up: " verdict)})))
 
 (def ^:private detours-max
   "Limits the search in wrong-already?, which runs while a test is in progress. For each key, the search may visit this many

@@ -44,16 +44,34 @@
            (str "Unknown: " subject " leaves these checks inconclusive: " checks))
          " (--seed " seed ").")))
 
+(defn- remedy
+  "Returns advice for a run that has too little evidence, or nil if the run was aborted or a fault failed."
+  [{:keys [successes-min] :or {successes-min 0}} {:keys [stats evidence faults]}]
+  (cond
+    (or (:cut-short faults) (:errors faults)) nil
+    ;; That minimum grows with the time limit.
+    (< (:successes evidence) successes-min) "The machine may be too busy for this load. Stop other work, or lower --rate."
+    (some #{:unknown} (map :valid? [stats evidence faults])) "The run was too short for this machine. Raise --time-limit."))
+
+(defn reasons
+  "Returns the lines that explain an inconclusive run: one for each inconclusive check, and then what to do."
+  [test {:keys [valid?] :as results}]
+  (when (= :unknown valid?)
+    (concat (for [[check result] (sort-by key results) :when (= :unknown (:valid? result))]
+              (str "  " (name check) ": " (or (:why result) (pr-str (dissoc result :valid?)))))
+            (some-> (remedy test results) vector))))
+
 (defn counts
   "Returns sentences that state how often each fault took effect, how many calls had no result and why, and how many batches
   the servers served."
-  [{:keys [batches], {:keys [by-fault faults]} :evidence, {{:keys [ok fail info]} :calls} :errors}]
+  [{:keys [batches], {:keys [by-fault faults]} :evidence, {{:keys [total fail info]} :calls} :errors}]
   (let [unfinished (+ fail info)]
     (cond-> []
       (seq by-fault) (conj (str "Faults that took effect: "
                                 (str/join ", " (for [[kind n] by-fault] (str (name kind) " " n))) "."))
-      (pos? unfinished) (conj (str "Calls without a result: " unfinished " of " (+ ok unfinished)
-                                   " (" fail " not applied, " info " with an unknown outcome)."))
+      (pos? unfinished) (conj (str "Calls without a result: " unfinished " of " total
+                                   " (" fail " not applied, " info " with an unknown outcome)."
+                                   " An operation can make several calls."))
       (and (pos? unfinished) (pos? faults))
       (conj "That is expected under faults: clients keep calling servers that are down, cut off or without a leader.")
       batches (conj (str "Batches served: at least " (:count batches) ".")))))

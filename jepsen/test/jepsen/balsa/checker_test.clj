@@ -24,6 +24,10 @@
     (ops :read :ok 10) true
     (concat (ops :read :ok 10) (ops :write :info 50)) :unknown))
 
+(deftest the-reason-names-the-rare-operations
+  (is (= "each type of operation needs 10 successes, but cas has 4, write has 0"
+         (:why (checker/stats {} (concat (ops :read :ok 10) (ops :write :info 50) (ops :cas :ok 4)))))))
+
 (deftest a-fault-must-be-shown
   (let [kill (fn [proof] [{:process :nemesis, :done? true, :f :kill, :value ["n1"], :proof proof}])
         verdict (fn [test history] (:valid? (checker/faults (merge {:faults {:kill [:kill :start]}} test) history)))]
@@ -35,7 +39,7 @@
     (is (= true (verdict {:faults {}} [])))))
 
 (deftest calls-are-counted-without-probes
-  (is (= {:ok 2, :fail 0, :info 1}
+  (is (= {:total 3, :fail 0, :info 1}
          (:calls (checker/errors {} [{:process 1, :type :ok, :f :cas, :calls [{:type :ok} {:type :ok}]}
                                      {:process 2, :type :info, :f :write, :calls [{:type :info}]}
                                      {:process 3, :type :fail, :f :probe, :calls [{:type :fail}]}])))))

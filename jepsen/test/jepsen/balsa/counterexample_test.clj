@@ -47,4 +47,4 @@
 
 (deftest a-hundred-thousand-calls-are-judged
   (let [calls (mapcat #(busy (str "k" %) 100 (* 400 %) (inc (* 100 %))) (range 500))]
-    (is (= {:valid? true, :calls 100000} (linearizable/check-calls calls)))))
+    (is (= {:valid? true, :checked-calls-and-probes 100000} (linearizable/check-calls calls)))))

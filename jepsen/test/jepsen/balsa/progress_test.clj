@@ -24,19 +24,29 @@
     "set" false "INVALID" "fails these checks: workload"
     "set" :unknown "Unknown" "leaves these checks inconclusive: workload"))
 
+(deftest an-inconclusive-run-explains-itself
+  (let [results {:valid? :unknown, :stats {:valid? :unknown, :why "too few"}, :evidence {:valid? true, :successes 50}}]
+    (is (= ["  stats: too few" "The run was too short for this machine. Raise --time-limit."]
+           (progress/reasons {:successes-min 50} results)))
+    (is (= ["  stats: too few" "The machine may be too busy for this load. Stop other work, or lower --rate."]
+           (progress/reasons {:successes-min 51} results)))
+    (is (= ["  faults: {:cut-short \"no leader\"}" "  stats: too few"]
+           (progress/reasons {} (assoc results :faults {:valid? :unknown, :cut-short "no leader"}))))
+    (is (empty? (progress/reasons {} (assoc results :valid? false))))))
+
 (deftest the-summary-counts-faults-and-calls
   (is (= ["Faults that took effect: kill 2, power 0."
-          "Calls without a result: 3 of 10 (1 not applied, 2 with an unknown outcome)."
+          "Calls without a result: 3 of 10 (1 not applied, 2 with an unknown outcome). An operation can make several calls."
           "That is expected under faults: clients keep calling servers that are down, cut off or without a leader."
           "Batches served: at least 12."]
          (progress/counts {:evidence {:by-fault (sorted-map :power 0 :kill 2), :faults 2}
-                           :errors {:calls {:ok 7, :fail 1, :info 2}}
+                           :errors {:calls {:total 10, :fail 1, :info 2}}
                            :batches {:count 12}})))
-  (is (= [] (progress/counts {:evidence {:by-fault {}, :faults 0}, :errors {:calls {:ok 5, :fail 0, :info 0}}}))))
+  (is (= [] (progress/counts {:evidence {:by-fault {}, :faults 0}, :errors {:calls {:total 5, :fail 0, :info 0}}}))))
 
 (deftest failed-calls-are-not-expected-without-a-fault
-  (is (= ["Calls without a result: 1 of 8 (1 not applied, 0 with an unknown outcome)."]
-         (progress/counts {:evidence {:by-fault {}, :faults 0}, :errors {:calls {:ok 7, :fail 1, :info 0}}}))))
+  (is (= ["Calls without a result: 1 of 8 (1 not applied, 0 with an unknown outcome). An operation can make several calls."]
+         (progress/counts {:evidence {:by-fault {}, :faults 0}, :errors {:calls {:total 8, :fail 1, :info 0}}}))))
 
 (deftest the-summary-omits-checkers-without-a-period
   (is (= ["Checked in 1 period that a healthy majority serves requests."
