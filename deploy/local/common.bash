@@ -10,13 +10,6 @@ source "$ROOT/deploy/local/jvm.bash"
 # shellcheck source=deploy/local/archives.bash
 source "$ROOT/deploy/local/archives.bash"
 
-# Exit codes; `cluster help` lists them too.
-EXIT_FAILED=1
-EXIT_USAGE=2
-# Exit code 3 (no usable Java) is defined in jvm.bash.
-EXIT_BUILD=4
-EXIT_STATE=5
-
 # Copies Maven's output from stdin to stdout, and prints one line per build stage on stderr.
 report_build_progress() {
   local line stage module='' downloads=0 start=$SECONDS

@@ -7,7 +7,13 @@ JAVA_MIN=25
 JAVA=
 JAVA_BUILD=
 JAVA_MAJOR=
+
+# Exit codes; `cluster help` lists them too.
+EXIT_FAILED=1
+EXIT_USAGE=2
 EXIT_NO_JAVA=3
+EXIT_BUILD=4
+EXIT_STATE=5
 
 # Switches to C.UTF-8, if it is installed. Saves the caller's LC_ALL, so that the subcommands `lock`, `elect` and `pull` can restore
 # it for their child processes.

@@ -34,21 +34,27 @@ public final class Manual {
             Balsa is a Raft-replicated key-value store for leader election, locks and configuration. It is a pre-release, and has never
             run in production.
 
-            You need Java 25 or later, on a [supported platform](docs/operating/requirements.md#platforms). In this directory:
+            You need Java 25 or later and curl, on a [supported platform](docs/operating/requirements.md#platforms). In this directory:
 
             ```
-            bin/balsa server --id n1 --data-dir ../data   # a single server on port 8081, until Ctrl-C
-            bin/balsa put color blue                      # in a second terminal
-            bin/balsa get color
+            bin/cluster up              # start three servers on ports 8081 to 8083
+            bin/balsa put color blue
+            bin/cluster kill n1         # kill -9 any one server, even the leader
+            curl 'http://127.0.0.1:8082/v1/kv/color?raw'
+            bin/cluster restart n1
+            bin/cluster status
             ```
 
-            The dashboard is at <http://127.0.0.1:8081/ui/>. Keep the data outside this directory, which an upgrade replaces.
+            The dashboard is at <http://127.0.0.1:8081/ui/>. `bin/cluster down` stops the servers, and keeps their data in
+            `~/.local/state/balsa/cluster`. Run `lib/prepare` once to halve the startup time.
+
             `share/maven` has the Java client and the other libraries, with their sources. [Install them](docs/using/java.md#install) to
             build the Maven examples or your own project.
 
             | To | Read |
             |---|---|
-            | Elect a leader | [Leader election](docs/using/leader-election.md) |
+            | Elect a leader | [Tutorial](docs/tutorial.md), [leader election](docs/using/leader-election.md) |
+            | Spread work among workers | [Partitions](docs/using/partitions.md) |
             | Write a program | [HTTP API](docs/using/http.md), [Java client](docs/using/java.md), [examples](share/examples) |
             | Run a cluster | [Install and run](docs/operating/install.md), [security](docs/operating/security.md) |
             | Upgrade | [Changelog](CHANGELOG.md), [upgrade steps](docs/operating/upgrade.md) |

@@ -12,6 +12,11 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>${root}/deploy/local/cluster</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
       <source>prepare</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0755</fileMode>
