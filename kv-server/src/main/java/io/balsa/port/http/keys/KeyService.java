@@ -56,10 +56,16 @@ public final class KeyService implements Service {
 
     @Override
     public void register(Routes routes) {
-        routes.get(KEY, this::get).requires(RoutePermission.READ).parameters(RAW, REVISION, CONSISTENCY, TIMEOUT);
+        routes.get(KEY, this::get)
+                .requires(RoutePermission.READ)
+                .parameters(RAW, REVISION, CONSISTENCY, TIMEOUT)
+                .insteadOf("recurse", "to list a prefix, use GET /v1/kv?prefix=PREFIX")
+                .insteadOf("keys", "to list only the keys, use GET /v1/kv?prefix=PREFIX&keys")
+                .insteadOf("index", "to wait for a change, use GET /v1/watch?key=KEY&from=REVISION&wait=60s");
         routes.put(KEY, this::put)
                 .requires(RoutePermission.WRITE)
                 .parameters(PREV, TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, KEEP_LEASE, WRITE_ID)
+                .insteadOf("cas", "send If-Match with the key's ETag, or If-None-Match: * to create the key")
                 .takesBody()
                 .takesFence()
                 .takesConditions()
@@ -68,6 +74,8 @@ public final class KeyService implements Service {
         routes.delete(KEY, this::delete)
                 .requires(RoutePermission.WRITE)
                 .parameters(PREV, TIMEOUT, WRITE_ID)
+                .insteadOf("cas", "send If-Match with the key's ETag")
+                .insteadOf("recurse", "to delete a prefix, use DELETE /v1/kv?prefix=PREFIX")
                 .takesFence()
                 .takesConditions()
                 .writesInOrder()

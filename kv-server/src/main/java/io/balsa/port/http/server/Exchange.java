@@ -85,8 +85,10 @@ public final class Exchange {
             throw new Refused(Problem.badRequest("the request target must be a path that begins with a slash"));
         }
         if (resource == null) {
-            throw new Refused(Problem.of(
-                    Problem.NOT_FOUND, "unknown path; see /openapi.yaml for the API, or open /ui/ in a browser"));
+            String advice = target.startsWith("/health")
+                    ? "for a health check, use /readyz or /livez"
+                    : "see /openapi.yaml for the API, or open /ui/ in a browser";
+            throw new Refused(Problem.of(Problem.NOT_FOUND, "unknown path; " + advice));
         }
         Parameters given = Parameters.of(pathEnd == target.length() ? null : target.substring(pathEnd + 1));
         parameters = given;

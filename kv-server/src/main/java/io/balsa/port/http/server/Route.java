@@ -2,7 +2,9 @@ package io.balsa.port.http.server;
 
 import io.balsa.report.metrics.HttpTimer;
 import io.netty.handler.codec.http.HttpMethod;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -37,6 +39,7 @@ public final class Route {
 
     final HttpTimer timer;
 
+    private final Map<String, String> alternatives = new HashMap<>();
     private List<Parameter> parameters = List.of();
     private List<Parameter> repeatable = List.of();
     private Kind kind;
@@ -69,6 +72,12 @@ public final class Route {
      */
     public Route parameters(Parameter... known) {
         parameters = Stream.concat(parameters.stream(), Stream.of(known)).toList();
+        return this;
+    }
+
+    /** Adds advice to the rejection of an unsupported parameter that users know from another system. */
+    public Route insteadOf(String parameter, String advice) {
+        alternatives.put(parameter, advice);
         return this;
     }
 
@@ -170,8 +179,9 @@ public final class Route {
     void check(Parameters given, RequestHead head) {
         String unsupported = given.firstUnsupported(parameters, resource.parameter());
         if (unsupported != null) {
+            String advice = alternatives.get(unsupported);
             throw new Refused(Problem.badRequest("unknown parameter '" + unsupported + "' for " + this
-                    + "; supported parameters: " + knownParameters()));
+                    + (advice == null ? "" : "; " + advice) + "; supported parameters: " + knownParameters()));
         }
         String repeated = given.firstDuplicate(repeatable);
         if (repeated != null) {

@@ -157,6 +157,23 @@ class KeyContractTest {
     }
 
     @Test
+    void parametersAndPathsOfOtherSystemsAreRejectedWithTheirEquivalent() {
+        assertRejected(server.get("/v1/kv/app/?recurse"), 400, "GET /v1/kv?prefix=PREFIX;");
+        assertRejected(server.get("/v1/kv/?keys"), 400, "GET /v1/kv?prefix=PREFIX&keys");
+        assertRejected(server.get("/v1/kv/a?index=7&wait=1s"), 400, "GET /v1/watch?key=KEY&from=");
+        assertRejected(server.put("/v1/kv/a?cas=0", "x"), 400, "If-None-Match: *");
+        assertRejected(server.delete("/v1/kv/a?cas=7"), 400, "If-Match");
+        assertRejected(server.delete("/v1/kv/app/?recurse"), 400, "DELETE /v1/kv?prefix=PREFIX");
+        assertRejected(server.get("/health"), 404, "/readyz");
+        assertRejected(server.get("/healthz?verbose"), 404, "/readyz");
+    }
+
+    private static void assertRejected(Response response, int status, String advice) {
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.json().path("detail").asString()).contains(advice);
+    }
+
+    @Test
     void aKeyHasAtMost4096Bytes() {
         assertThat(server.put("/v1/kv/" + "k".repeat(4_096), "x").status()).isBetween(200, 201);
         Response tooLong = server.put("/v1/kv/" + "k".repeat(4_097), "x");
