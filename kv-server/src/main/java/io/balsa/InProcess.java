@@ -113,6 +113,11 @@ public final class InProcess implements AutoCloseable {
         return runner.server().localUrl();
     }
 
+    /** Returns the token for a client in this process that has none of its own, or an empty string if it needs none. */
+    public String token() {
+        return runner.server().localToken();
+    }
+
     /** Returns the advertised URL of the etcd port, or an empty string if it is off. */
     public String etcdUrl() {
         return runner.server().etcdUrl();

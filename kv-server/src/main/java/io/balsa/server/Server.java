@@ -18,6 +18,7 @@ import io.balsa.peer.transport.TcpTransport;
 import io.balsa.port.admission.Budgets;
 import io.balsa.port.admission.ClientLimits;
 import io.balsa.port.admission.PortLimits;
+import io.balsa.port.admission.ProcessToken;
 import io.balsa.port.http.Api;
 import io.balsa.port.http.cluster.ProbeService;
 import io.balsa.port.http.cluster.StartupReplay;
@@ -311,6 +312,9 @@ public final class Server implements AutoCloseable {
         HttpServer server = new HttpServer(httpConfig, shared.budgets(), metrics, api);
         server.useAuditLog(audit);
         server.useProtectedMode(shared.protectedMode());
+        if (!localToken().isEmpty()) {
+            server.acceptProcessToken();
+        }
         TlsPort https = tls.http();
         if (https != null) {
             server.useTls(https);
@@ -488,6 +492,11 @@ public final class Server implements AutoCloseable {
                 ? "127.0.0.1"
                 : listeners.http().host();
         return "http://" + address + ":" + http.port();
+    }
+
+    /** Returns the token that a client of {@link #localUrl} needs in protected mode, or an empty string. */
+    public String localToken() {
+        return host.isEmbedded() && new ExposureCheck(config).needsProcessToken() ? ProcessToken.VALUE : "";
     }
 
     /** Returns whether {@code /readyz} would succeed, and authentication has been enabled if it is configured. */

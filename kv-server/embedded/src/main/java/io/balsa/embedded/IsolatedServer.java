@@ -48,6 +48,10 @@ final class IsolatedServer {
         return (String) call("url");
     }
 
+    String token() {
+        return (String) call("token");
+    }
+
     String etcdUrl() {
         return (String) call("etcdUrl");
     }

@@ -256,6 +256,10 @@ public final class NodeBuilder {
         try {
             // The client uses only its own node, so it needs no route to the other nodes' HTTP ports.
             ClientBuilder client = BalsaClient.builder().endpoints(server.url()).discovery(false);
+            String token = server.token();
+            if (!token.isEmpty()) {
+                client.token(token);
+            }
             settings.addCredentials(client);
             customizers.forEach(customizer -> customizer.accept(client));
             BalsaNode node = new BalsaNode(id, server, client.build());

@@ -38,6 +38,14 @@ public final class ExposureCheck {
         return new ProtectedMode(local, hosts(), authEnabled, isReady);
     }
 
+    /** Returns whether protected mode may not see that a client of the advertised HTTPS URL runs in this process. */
+    public boolean needsProcessToken() {
+        return Listeners.isHttpsOnly(config)
+                && isOpen(config.tls().http())
+                && !config.access().authEnabled()
+                && !config.access().allowsUnauthenticated();
+    }
+
     private List<String> hosts() {
         List<String> hosts = new ArrayList<>(config.access().allowedHosts());
         hosts.add(config.addresses().http().host());

@@ -72,6 +72,20 @@ final class ExposureCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "'', false",
+        TLS + ", true",
+        TLS + "--tls-optional, false",
+        TLS + "--auth, false",
+        TLS + OPEN + ", false",
+        TLS + "--tls-ca a --tls-client-auth, false"
+    })
+    void processTokenIsNeededOnlyForHttpsInProtectedMode(String arguments, boolean isNeeded) {
+        assertThat(check("--http 0.0.0.0:8081 " + arguments).needsProcessToken())
+                .isEqualTo(isNeeded);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"http://a.test", "a.test:8080", "*", "a.test,"})
     void allowedHostsMustBePlainNames(String names) {
         assertThatThrownBy(() -> check("--allowed-hosts " + names)).hasMessageContaining("is not a host name");

@@ -300,13 +300,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns whether a stream is being sent that protected mode would reject, as after {@code balsa access off}. */
     boolean hasRejectedStream() {
-        return !shuttingDown
-                && activeStream() != null
-                && dispatcher
-                                .server
-                                .protectedMode()
-                                .check(isAdmitted, inFlight.element().head().host())
-                        != null;
+        return !shuttingDown && activeStream() != null && inFlight.element().rejection() != null;
     }
 
     /** Delays further requests until all requests in flight have their responses. */

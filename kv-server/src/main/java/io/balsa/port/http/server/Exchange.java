@@ -59,6 +59,8 @@ public final class Exchange {
     private @Nullable String user;
     boolean delegated;
     private boolean arrived;
+    /** Applies to this request alone, because a proxy may send those of other clients on the same connection. */
+    private boolean hasProcessToken;
 
     Exchange(
             Dispatcher dispatcher,
@@ -81,6 +83,7 @@ public final class Exchange {
         String target = request.uri();
         RequestHead read = new RequestHead(request);
         head = read;
+        hasProcessToken = dispatcher.server.takeProcessToken(request.headers());
         if (target.isEmpty() || target.charAt(0) != '/') {
             throw new Refused(Problem.badRequest("the request target must be a path that begins with a slash"));
         }
@@ -124,12 +127,17 @@ public final class Exchange {
     /** Throws {@link Refused} if protected mode rejects this client's requests, other than probes. */
     public void requireAdmittedClient() {
         String host = head().host();
-        ProtectedMode.Rejection rejection = dispatcher.server.protectedMode().check(connection.isAdmitted, host);
+        ProtectedMode.Rejection rejection = rejection();
         if (rejection != null) {
             rejection.logTo(dispatcher.server.budgets().refusals());
             setAuditTarget("Host: " + host);
             throw new Refused(Problem.protectedMode(rejection, host));
         }
+    }
+
+    /** Returns why protected mode rejects this client's requests, or null if it serves them. */
+    ProtectedMode.@Nullable Rejection rejection() {
+        return dispatcher.server.protectedMode().check(connection.isAdmitted || hasProcessToken, head().host());
     }
 
     /** Returns whether the client has closed its sending side, which usually means that it has left. */

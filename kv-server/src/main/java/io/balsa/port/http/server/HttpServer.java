@@ -5,11 +5,14 @@ import io.balsa.base.logging.SocketFailure;
 import io.balsa.port.admission.Budgets;
 import io.balsa.port.admission.ListeningSocket;
 import io.balsa.port.admission.PortLimits;
+import io.balsa.port.admission.ProcessToken;
 import io.balsa.port.admission.ProtectedMode;
 import io.balsa.port.admission.ResponseMemory;
 import io.balsa.report.audit.AuditLog;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.tls.TlsPort;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -51,6 +54,7 @@ public final class HttpServer {
     private volatile @Nullable TlsPort tls;
     private volatile @Nullable AuditLog audit;
     private volatile ProtectedMode protectedMode = ProtectedMode.OFF;
+    private volatile boolean acceptsProcessToken;
     private volatile @Nullable Dispatcher raftDispatcher;
 
     public HttpServer(HttpConfig config, Metrics metrics, Service service) {
@@ -122,6 +126,20 @@ public final class HttpServer {
     /** Applies {@code mode} to all routes except {@link Route#probe probes}. Call before {@link #start}. */
     public void useProtectedMode(ProtectedMode mode) {
         this.protectedMode = mode;
+    }
+
+    /** Makes protected mode take requests with the {@link ProcessToken} for local ones. Call before {@link #start}. */
+    public void acceptProcessToken() {
+        acceptsProcessToken = true;
+    }
+
+    /** Returns whether a request has the process token, and if so removes it, because it identifies no user. */
+    boolean takeProcessToken(HttpHeaders headers) {
+        boolean hasToken = acceptsProcessToken && ProcessToken.isIn(headers.get(HttpHeaderNames.AUTHORIZATION));
+        if (hasToken) {
+            headers.remove(HttpHeaderNames.AUTHORIZATION);
+        }
+        return hasToken;
     }
 
     ProtectedMode protectedMode() {
