@@ -63,6 +63,17 @@ final class ConnectionReserveTest {
                 String.join("", headers));
     }
 
+    @Test
+    void admittedConnectionsDoNotStopThePortFromAccepting() throws IOException {
+        try (TestServer roomy = new TestServer(HttpConfig.localhost(0), 1)) {
+            for (int i = 0; i < 600; i++) { // More than the reserve and the connections that await admission.
+                RawConnection wire = new RawConnection(roomy.port);
+                wires.add(wire);
+                assertThat(wire.send(request("GET /livez")).readResponse()).startsWith("HTTP/1.1 200 ");
+            }
+        }
+    }
+
     private String metrics() {
         return server.metrics.scrape(null).text();
     }

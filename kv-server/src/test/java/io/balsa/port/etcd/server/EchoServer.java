@@ -127,6 +127,7 @@ final class EchoServer implements Service, ServerState, AutoCloseable {
             Consumer<Boolean> written = call.then(applied -> {});
             waiting.add(() -> written.accept(true));
         });
+        handlers.unary(Methods.HEALTH_CHECK, (request, call) -> call.reply(Methods.HEALTH_CHECK.response()));
         handlers.stream(Methods.WATCH, call -> watch(call, handlers.loop()));
         handlers.stream(Methods.LEASE_KEEP_ALIVE, EchoServer::keepAlive);
     }

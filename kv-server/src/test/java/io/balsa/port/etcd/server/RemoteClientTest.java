@@ -41,6 +41,7 @@ final class RemoteClientTest {
             assertThat(error.message()).contains("--auth ", "--allow-unauthenticated");
             assertThatThrownBy(active::next).hasMessageContaining(error.message());
             assertThat(idle.awaitEnd()).isEqualTo(error);
+            assertThat(client.call(Methods.HEALTH_CHECK)).isEqualTo(Methods.HEALTH_CHECK.response());
         } finally {
             vertx.close().await();
         }

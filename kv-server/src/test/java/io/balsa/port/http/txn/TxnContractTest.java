@@ -278,6 +278,14 @@ class TxnContractTest {
                 .isEqualTo(201);
     }
 
+    /** The only form that servers before and after a rolling upgrade from 0.9.0 accept. */
+    @Test
+    void postOfBytesWithAnIdempotencyKeyAppendsToAnyPrefix() {
+        String[] headers = {"Idempotency-Key", "bytes", "Content-Type", "application/octet-stream"};
+        assertThat(server.send("POST", "/v1/kv/bytes", utf8("x"), headers).status())
+                .isEqualTo(201);
+    }
+
     @Test
     void appendRejectsAPrefixTooLongToFitTheGeneratedKeySuffix() {
         int most = server.get("/v1/limits").json().path("appendPrefixBytes").asInt();
