@@ -10,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -91,7 +92,7 @@ public final class TlsPort implements AutoCloseable {
         if (context == null) {
             throw new IllegalStateException(config.port() + " does not support outgoing connections");
         }
-        SslHandler handler = handler(context, channel, HANDSHAKE_MILLIS_MAX);
+        SslHandler handler = handler(context, channel, threads, HANDSHAKE_MILLIS_MAX);
         channel.pipeline().addFirst(HANDLER, handler);
         handler.handshakeFuture().addListener(handshake -> {
             if (handshake.isSuccess()) {
@@ -106,8 +107,10 @@ public final class TlsPort implements AutoCloseable {
      * toward the handshake timeout.
      */
     SslHandler serverHandler(Channel channel, List<String> protocols, long waitedMillis) {
+        HandshakeTasks tasks = new HandshakeTasks(channel, threads);
+        channel.pipeline().addBefore(HANDLER, null, tasks);
         SslHandler handler =
-                handler(reloader.newest().server(), channel, Math.max(1, HANDSHAKE_MILLIS_MAX - waitedMillis));
+                handler(reloader.newest().server(), channel, tasks, Math.max(1, HANDSHAKE_MILLIS_MAX - waitedMillis));
         if (!protocols.isEmpty()) {
             SSLParameters parameters = handler.engine().getSSLParameters();
             parameters.setApplicationProtocols(protocols.toArray(String[]::new));
@@ -145,8 +148,8 @@ public final class TlsPort implements AutoCloseable {
         }
     }
 
-    private SslHandler handler(SslContext context, Channel channel, long millisMax) {
-        SslHandler handler = context.newHandler(channel.alloc(), threads);
+    private static SslHandler handler(SslContext context, Channel channel, Executor tasks, long millisMax) {
+        SslHandler handler = context.newHandler(channel.alloc(), tasks);
         handler.setHandshakeTimeoutMillis(millisMax);
         return handler;
     }

@@ -13,21 +13,27 @@ import io.balsa.port.http.server.HttpConfig;
 import io.balsa.tls.TestAuthority;
 import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -216,6 +222,62 @@ final class TlsContractTest {
         assertThat(List.copyOf(logged.list))
                 .noneMatch(line -> line.getFormattedMessage().contains("rejected"));
         assertThat(tls.failed()).isZero();
+    }
+
+    @Test
+    void aClientThatLeavesDuringTheHandshakeIsNotAFailure() throws IOException {
+        TlsPort tls = tls(false, false);
+        SSLEngine client = AUTHORITY.client(null).createSSLEngine();
+        client.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), hello);
+        try (RawConnection wire = new RawConnection(serve(tls))) {
+            wire.send(Arrays.copyOf(hello.array(), hello.position())).shutdownOutput();
+            var unused = wire.readUntilClosed();
+        }
+        assertThat(tls.failed()).isZero();
+    }
+
+    @Test
+    void aClientThatStopsSendingRightAfterTheHandshakeGetsItsResponse() throws IOException {
+        int port = serve(tls(false, false));
+        SSLSocketFactory sockets = AUTHORITY.client(null).getSocketFactory();
+        for (int i = 0; i < 10; i++) {
+            try (CorkedSocket tcp = new CorkedSocket(port);
+                    Socket client = sockets.createSocket(tcp, "localhost", port, true)) {
+                String put = "PUT /v1/kv/k" + i + " HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nx";
+                client.getOutputStream().write(put.getBytes(StandardCharsets.US_ASCII));
+                tcp.shutdownOutput();
+                assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 201");
+            }
+        }
+    }
+
+    /** Sends its first write at once, and all later ones together with the end of the output. */
+    private static final class CorkedSocket extends Socket {
+        private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
+        private boolean isCorked;
+
+        CorkedSocket(int port) throws IOException {
+            super(InetAddress.getLoopbackAddress(), port);
+        }
+
+        @Override
+        public OutputStream getOutputStream() throws IOException {
+            return new FilterOutputStream(super.getOutputStream()) {
+                @Override
+                public void write(byte[] bytes, int from, int length) throws IOException {
+                    (isCorked ? unsent : out).write(bytes, from, length);
+                    isCorked = true;
+                }
+            };
+        }
+
+        @Override
+        public void shutdownOutput() throws IOException {
+            unsent.writeTo(super.getOutputStream());
+            super.shutdownOutput();
+        }
     }
 
     @Test

@@ -95,6 +95,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Whether the client has closed its sending side, or the whole connection, which looks the same. */
     private boolean hasInputEnded;
 
+    private boolean hasReceivedRequest;
     private boolean shuttingDown;
     private boolean resuming;
     private boolean flushScheduled;
@@ -122,8 +123,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void processOrQueue(HttpObject object) {
+        boolean isFirst = !hasReceivedRequest;
+        hasReceivedRequest = true;
         Dispatcher other = object instanceof HttpRequest request ? reserveSlotFor(request) : null;
-        if (other != null || (object instanceof HttpRequest request && pauses(request)) || !process(object)) {
+        if (other != null
+                || (object instanceof HttpRequest request && (pauses(request) || (isFirst && defers(request))))
+                || !process(object)) {
             waiting.add(object);
             channel.config().setAutoRead(false);
         } else if (arriving != null && channel.config().isAutoRead() && pauses(arriving.request())) {
@@ -132,6 +137,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (other != null) {
             moveTo(other);
         }
+    }
+
+    /**
+     * Returns whether a write resumes after the current read, as it would after a move to Raft's event loop. If its client
+     * gave up during a pause of the server, the end of the input is known by then, and the client gets no lock.
+     */
+    private boolean defers(HttpRequest request) {
+        boolean isWrite = movesConnection(request);
+        if (isWrite) {
+            channel.eventLoop().execute(() -> VertxInternals.dispatch(dispatcher.context, this, Connection::resume));
+        }
+        return isWrite;
     }
 
     /** Returns whether the request's body has to wait for the {@link LoopPacer}. */
