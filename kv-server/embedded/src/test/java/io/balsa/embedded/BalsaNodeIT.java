@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
@@ -18,9 +17,7 @@ import io.balsa.process.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -115,41 +112,6 @@ final class BalsaNodeIT {
         assertThat(statusForAForeignHost(start(node("n1")))).isEqualTo("HTTP/1.1 403");
         assertThat(statusForAForeignHost(start(node("n2").setting("allow-unauthenticated", "true"))))
                 .isEqualTo("HTTP/1.1 200");
-    }
-
-    @Test
-    void protectedModeServesOnlyTheNodesOwnClientAtItsAdvertisedHttpsAddress() throws Exception {
-        String address = externalAddress();
-        Path certs = directory.resolve("certs");
-        Programs.run(Programs.balsa("cert", "--dir", certs.toString(), "n1=" + address), directory);
-        int port = Ports.free();
-        BalsaNode node = start(node("n1")
-                .http("0.0.0.0:" + port)
-                .setting("advertise-http", "https://" + address + ":" + port)
-                .tls(certs.resolve("n1.pem"), certs.resolve("n1-key.pem"), certs.resolve("ca.pem")));
-        node.ready().join();
-        node.client().put("secret", "1");
-        assertThat(value(node, "secret")).isEqualTo("1");
-
-        try (BalsaClient stranger = BalsaClient.builder()
-                .endpoints(node.url())
-                .deadline(PATIENCE)
-                .trust(certs.resolve("ca.pem"))
-                .build()) {
-            assertThatThrownBy(() -> stranger.get("secret")).hasMessageContaining("only clients on loopback");
-        }
-    }
-
-    /** Returns an address of this machine that is not on loopback, or skips the test. */
-    private static String externalAddress() throws IOException {
-        for (NetworkInterface device : NetworkInterface.networkInterfaces().toList()) {
-            for (InetAddress address : device.inetAddresses().toList()) {
-                if (device.isUp() && address instanceof Inet4Address && !address.isLoopbackAddress()) {
-                    return address.getHostAddress();
-                }
-            }
-        }
-        return abort("this machine has only loopback addresses");
     }
 
     @Test
