@@ -198,7 +198,7 @@ spec:
               app.kubernetes.io/instance: balsa
       containers:
         - name: balsa
-          image: "balsa:0.10.0-SNAPSHOT"
+          image: "balsa:0.10.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
