@@ -99,7 +99,7 @@ public final class JobMonitor implements AutoCloseable {
                     "a run has exceeded its time limit and ignores the interrupt. Restart this instance."));
         }
         List<JobTimer> timers = registry.timers(job);
-        if (timers.isEmpty() && registry.knowsSchedules()) {
+        if (timers.isEmpty()) {
             return Optional.of(unscheduled(job));
         }
         return timers.stream()

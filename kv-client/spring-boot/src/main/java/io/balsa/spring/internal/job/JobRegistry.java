@@ -17,7 +17,6 @@ public final class JobRegistry {
     private final Candidacies elections;
     private final JobProperties properties;
     private final List<JobTimer> timers = new CopyOnWriteArrayList<>();
-    private volatile boolean knowsSchedules = true;
 
     // Guarded by this.
     private final Map<List<String>, Entry> jobs = new HashMap<>();
@@ -74,16 +73,6 @@ public final class JobRegistry {
     /** Returns the job's active schedules. A cancelled one remains active until its last run has ended. */
     List<JobTimer> timers(Job job) {
         return timers.stream().filter(timer -> timer.job() == job).toList();
-    }
-
-    /** Joins the election of a job that the application's own post-processor schedules, so that it has no timer. */
-    void joinWithUnknownSchedule(String election) {
-        knowsSchedules = false;
-        elections.join(election);
-    }
-
-    boolean knowsSchedules() {
-        return knowsSchedules;
     }
 
     /** Reports all current and future jobs. */

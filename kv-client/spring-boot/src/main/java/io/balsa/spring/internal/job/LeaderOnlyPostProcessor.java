@@ -116,13 +116,12 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
     }
 
     private Object proxy(Object bean, String beanName) {
-        boolean hasOwnProcessor = false;
         if (isMissing(ScheduledAnnotationBeanPostProcessor.class)) {
             LOG.warn("The @LeaderOnly methods of bean '" + beanName + "' will not run without @EnableScheduling");
         } else if (isMissing(JobSchedulingPostProcessor.class)) {
-            hasOwnProcessor = true;
-            LOG.warn("The runs of bean '" + beanName + "' are not recorded, because the application defines its own"
-                    + " ScheduledAnnotationBeanPostProcessor. A handover can repeat or skip a run.");
+            throw new IllegalStateException("The @LeaderOnly methods of bean '" + beanName + "' could run twice,"
+                    + " because the application's own ScheduledAnnotationBeanPostProcessor does not record their runs."
+                    + " Use @EnableScheduling instead, with a SchedulingConfigurer for your settings.");
         }
         JobRegistry found = context.getBean(JobRegistry.class);
         registry = found;
@@ -135,9 +134,6 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
             found.elections().declare(election);
             jobs.put(method, found.register(election, name, annotation.catchUp(), timeout(annotation), defaultName));
         });
-        if (hasOwnProcessor) {
-            jobs.values().forEach(job -> found.joinWithUnknownSchedule(job.election()));
-        }
         jobsByTarget.put(target(bean), jobs);
         return super.postProcessAfterInitialization(bean, beanName);
     }

@@ -49,6 +49,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -644,8 +649,21 @@ class JobsIT {
         void run() {}
     }
 
+    /** Replaces the processor of {@code @EnableScheduling} with the application's own. */
+    static class OwnProcessor implements BeanDefinitionRegistryPostProcessor {
+        @Override
+        public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+            Class<?> type = ScheduledAnnotationBeanPostProcessor.class;
+            List.of(((ListableBeanFactory) registry).getBeanNamesForType(type, false, false))
+                    .forEach(registry::removeBeanDefinition);
+            registry.registerBeanDefinition("ownProcessor", new RootBeanDefinition(type));
+        }
+    }
+
     @Test
     void misuseFailsAtStartup() {
+        assertThatThrownBy(() -> start(List.of(), Daily.class, OwnProcessor.class).close())
+                .hasStackTraceContaining("own ScheduledAnnotationBeanPostProcessor does not record their runs");
         assertThatThrownBy(() -> start(List.of(), Daily.class, SameName.class).close())
                 .hasStackTraceContaining("must not both have the name 'daily'");
         assertThatThrownBy(() -> start(List.of(), AsyncCatchUp.class).close())
