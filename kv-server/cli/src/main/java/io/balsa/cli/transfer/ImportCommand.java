@@ -187,7 +187,16 @@ public final class ImportCommand extends ClientCommand {
         }
         PlanWriter writer = writes.writer(file, CommandText.of(line()));
         if (file.etcdRevision() > 0 && !keepRevision && !hasRaisedRevision) {
-            report(new RevisionFloor(file.etcdRevision()).applyForDump(client, dryRun));
+            try {
+                report(new RevisionFloor(file.etcdRevision()).applyForDump(client, dryRun));
+            } catch (BalsaException rejected) {
+                if (!rejected.code().equals("forbidden")) {
+                    throw rejected;
+                }
+                report("raising the revision above etcd's needs the permission 'operate'; if no program keeps a"
+                        + " revision or fencing token from etcd, use --keep-revision" + NOTHING_WRITTEN);
+                return ExitCodes.of(rejected);
+            }
             hasRaisedRevision = true;
         }
         if (dryRun) {

@@ -1,7 +1,6 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.client.BalsaClient;
-import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.Consistency;
 import io.balsa.client.HistoryStatus;
@@ -26,8 +25,7 @@ record RevisionFloor(long etcdRevision) {
     }
 
     /**
-     * Like {@link #apply}, but keeps the history of a cluster that is in use, and tolerates a user who may not
-     * raise the revision.
+     * Like {@link #apply}, but keeps the history of a cluster that is in use.
      *
      * @return a description of the result
      */
@@ -35,24 +33,16 @@ record RevisionFloor(long etcdRevision) {
         if (dryRun) {
             return describeRevisions(true) + ", if your permissions allow it";
         }
-        try {
-            HistoryStatus history = client.history().status(CallOption.consistency(Consistency.LINEARIZABLE));
-            // Opening the etcd port takes revision 1.
-            if (history.enabled() && history.revision() > 1 && history.oldest() < revision()) {
-                client.history().advance(revision());
-                return describeRevisions(false)
-                        + "; history is kept, so if etcd's clients will resume their watches here,"
-                        + " compact it to that revision";
-            }
-            apply(client);
-            return describe(false);
-        } catch (BalsaException rejected) {
-            if (!rejected.code().equals("forbidden")) {
-                throw rejected;
-            }
-            return "warning: cannot raise the revision above etcd's (forbidden), which needs the permission 'operate';"
-                    + " restart every program that holds a revision from etcd";
+        HistoryStatus history = client.history().status(CallOption.consistency(Consistency.LINEARIZABLE));
+        // Opening the etcd port takes revision 1.
+        if (history.enabled() && history.revision() > 1 && history.oldest() < revision()) {
+            client.history().advance(revision());
+            return describeRevisions(false)
+                    + "; history is kept, so if etcd's clients will resume their watches here,"
+                    + " compact it to that revision";
         }
+        apply(client);
+        return describe(false);
     }
 
     String describe(boolean dryRun) {

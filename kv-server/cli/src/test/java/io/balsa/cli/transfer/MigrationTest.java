@@ -386,16 +386,16 @@ final class MigrationTest {
     }
 
     @Test
-    void aDumpNeedsOnlyPermissionsOnItsKeys(@TempDir Path secrets) throws IOException {
+    void aUserWhoMayNotRaiseTheRevisionMustChooseToKeepIt(@TempDir Path secrets) throws IOException {
         Path token = secrets.resolve("app.token");
         target.server.client.access().putRole(Role.named("app").with("a", Right.READ, Right.WRITE));
         target.server.client.access().putUser("app", List.of("app"));
         target.server.balsa("token", "new", "app", "--write=" + token).succeeded();
         target.server.client.access().enable();
 
-        Result result = target.server.load(DUMP, "--token-file=" + token).succeeded();
+        target.server.load(DUMP, "--token-file=" + token).failed(4, "'operate'", "--keep-revision");
+        Result result = target.server.load(DUMP, "--token-file=" + token, "--keep-revision").succeeded();
 
         assertThat(result.out()).contains("1 created");
-        assertThat(result.err()).contains("warning: cannot raise the revision");
     }
 }
