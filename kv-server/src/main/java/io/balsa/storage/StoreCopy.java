@@ -108,6 +108,7 @@ public final class StoreCopy {
     private Scrub.@Nullable StateSummary readState(Path state) {
         try {
             DamageRules.checkPresent(state);
+            DamageRules.checkNotDiverged(path);
             return Scrub.summarizeState(state);
         } catch (CorruptStoreException | UnreadableFileException lost) {
             damage.add(String.valueOf(lost.getMessage()));

@@ -3,6 +3,7 @@ package io.balsa.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.storage.StoreCopy;
 import io.balsa.storage.state.TamperedState;
 import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
@@ -65,6 +66,11 @@ final class DivergenceTest {
                             .read(wrong.http(), "/v1/kv/a?consistency=stale")
                             .body())
                     .contains("\"value\":\"1\"");
+
+            assertThat(wrong.terminate()).isZero();
+            assertThat(StoreCopy.allIn(cluster.dataOf(wrong.id())).getLast().damage())
+                    .as("recovery must not trust the quarantined state")
+                    .anyMatch(damage -> damage.contains("differed from the majority's"));
         }
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *  6  state/data.mdb lost                             quarantines        the log, if it was never compacted
  *  7  the log ends before the state                   quarantines        the state
  *  8  the log starts after the state                  quarantines        the state
- *  9  the leader reports lost entries or divergence   quarantines        the state and the log
+ *  9  the leader reports lost entries or divergence   quarantines        the state and the log; as in 6 if diverged
  * 10  4 to 9, and the other voters are no majority    halts              as in 4 to 9
  * 11  4 to 9, and three stores are in quarantine      halts              as in 4 to 9
  * 12  any other file is lost                          recreates it       the state and the log
@@ -104,6 +104,19 @@ public final class DamageRules {
                     + ", but the log starts after " + log.compacted().index() + ".";
         }
         return null;
+    }
+
+    /** Row 9: throws if the store was quarantined for divergence. Its state passes every other check. */
+    public static void checkNotDiverged(Path store) {
+        Path file = store.resolve(Quarantine.REASON);
+        try {
+            if (Files.exists(file) && Files.readString(file).contains("has diverged from the majority")) {
+                throw new CorruptStoreException(store.resolve("state") + " differed from the majority's. If you have"
+                        + " replaced it, or want to use it nevertheless, delete " + file + ".");
+            }
+        } catch (IOException failure) {
+            throw UnreadableFileException.of(file, failure);
+        }
     }
 
     /**

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  */
 final class Quarantine {
     static final String PREFIX = "set-aside-";
+    static final String REASON = "reason.txt";
 
     /**
      * The maximum number of quarantined stores. Repeated corruption suggests a failing disk, and the copies fill it.
@@ -66,7 +67,7 @@ final class Quarantine {
         identity.writeTo(draft.resolve("identity"));
         afterStep.run();
         Directories.writeFile(
-                draft.resolve("reason.txt"),
+                draft.resolve(REASON),
                 now + " " + identity.node() + " of cluster " + identity.clusterId() + ", data directory "
                         + identity.directoryId() + "\n" + reason + "\n");
         DirectoryEntries.flush(draft);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.state.TamperedState;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.SmallDisk;
 import java.io.IOException;
@@ -101,6 +102,18 @@ final class RecoverCommandTest {
             Files.move(moved, state);
             assertServesKey();
         }
+    }
+
+    @Test
+    void divergedStateIsRebuiltFromItsLog() throws Exception {
+        writeKey();
+        TamperedState.flipABitOf("key", node.data);
+        try (DataDirectory data = DataDirectory.openExisting(node.data)) {
+            data.quarantineForRecovery("this server's state has diverged from the majority of voters.", Instant.now());
+        }
+
+        assertThat(recover(0, "--yes")).containsPattern("damage: .*set-aside-.* differed from the majority's");
+        assertServesKey();
     }
 
     @Test
