@@ -109,7 +109,7 @@ final class BatchQueuesTest {
     }
 
     @Test
-    void plainPutsOnASlowLinkWaitForEachOtherButNotForATransaction() {
+    void aTransactionOnASlowLinkDoesNotWaitForPlainPuts() {
         try (ScriptedCalls slow = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
             var unused = slow.put("first");
             Sent first = slow.next("/v1/kv/first");
@@ -125,7 +125,26 @@ final class BatchQueuesTest {
                     ClientInternals.client(slow.parts).commitAsync(Txn.when().then(Txn.increment("n", 1)));
             slow.next("/v1/batch");
             unused = slow.put("fourth", CallOption.exactlyOnce());
-            slow.next("/v1/kv/fourth");
+            assertThat(slow.rest()).isEmpty();
+            slow.calls.rejectNew();
+            slow.calls.close();
+        }
+    }
+
+    @Test
+    void plainPutsOnASlowLinkUseOneConnectionBesideOtherWrites() {
+        try (ScriptedCalls slow = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
+            var unused = slow.put("first", CallOption.ttl(Duration.ofMinutes(1)));
+            Sent first = slow.next("/v1/kv/first");
+            slow.advanceMillis(50);
+            first.respond(Response.written(1));
+            unused = slow.put("expiring", CallOption.ttl(Duration.ofMinutes(1)));
+            slow.next("/v1/kv/expiring");
+
+            unused = slow.put("second", CallOption.exactlyOnce());
+            slow.next("/v1/kv/second");
+            unused = slow.put("third", CallOption.exactlyOnce());
+            assertThat(slow.rest()).isEmpty();
             slow.calls.rejectNew();
             slow.calls.close();
         }

@@ -38,7 +38,7 @@ public final class BatchLane {
 
     /**
      * On a slow link, up to this many callers send their writes without waiting for each other. That would double their
-     * latency, and save little work. A lane that has only had plain writes always batches them.
+     * latency, and save little work. Plain writes always wait for each other, so that they need only one connection.
      */
     private static final int FEW_CALLERS_MAX = 16;
 
@@ -93,7 +93,6 @@ public final class BatchLane {
     /** Whether a write that cannot be repeated has been queued since the queue was last empty. */
     private boolean hasUnrepeatable;
 
-    private boolean hasOnlyPlainWrites = true;
     private long responseNanosMin = Long.MAX_VALUE;
     /** Whether, at the last response, the link was slow and at most {@link #FEW_CALLERS_MAX} operations were unsent or in it. */
     private boolean isSlowWithFewCallers;
@@ -122,7 +121,6 @@ public final class BatchLane {
     void enter(BatchedExchange exchange) {
         synchronized (this) {
             hasUnrepeatable = (hasUnrepeatable && !waiting.isEmpty()) || !exchange.batchEntry.isRepeatable();
-            hasOnlyPlainWrites &= exchange.batchEntry.isPlainWrite();
             waiting.add(exchange);
             waitingBytes += exchange.batchEntry.bytesMax();
         }
@@ -165,7 +163,7 @@ public final class BatchLane {
                 sending = false;
                 return false;
             }
-            slot = new Slot();
+            slot = new Slot(next);
             slots.add(slot);
             test = needsTest ? slot : null;
         }
@@ -239,17 +237,24 @@ public final class BatchLane {
             return requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
         boolean isFull = waiting.size() >= operationsMax() || waitingBytes >= BYTES_MAX;
-        int requestsMax = isSlowWithFewCallers && !hasOnlyPlainWrites ? FEW_CALLERS_MAX : isFull ? REQUESTS_MAX : 1;
+        int requestsMax = isFull ? REQUESTS_MAX : isSlowWithFewCallers && mayOverlap() ? FEW_CALLERS_MAX : 1;
         return requests < requestsMax && sessionsInUse() < SESSIONS_MAX;
     }
 
+    // Guarded by this. The newest operation decides, because it takes all earlier ones with it.
+    private boolean mayOverlap() {
+        BatchedExchange newest = waiting.peekLast();
+        return (newest != null && !newest.batchEntry.isPlainWrite())
+                || slots.stream().noneMatch(Slot::hasPlainWrite);
+    }
+
     /** Learns from a response how slow the link is, and how many callers there are. */
-    private void measure(Slot slot, int operations) {
+    private void measure(Slot slot) {
         if (queue.writes()) {
             synchronized (this) {
                 responseNanosMin = Math.min(responseNanosMin, timer.nanoTime() - slot.takenAtNanos);
                 isSlowWithFewCallers =
-                        responseNanosMin >= SLOW_LINK_NANOS && operations + waiting.size() <= FEW_CALLERS_MAX;
+                        responseNanosMin >= SLOW_LINK_NANOS && slot.operations.size() + waiting.size() <= FEW_CALLERS_MAX;
             }
         }
     }
@@ -272,7 +277,7 @@ public final class BatchLane {
         }
         var unused = request.reply().whenComplete((reply, failure) -> {
             if (reply != null) {
-                measure(slot, 1);
+                measure(slot);
             }
             slot.release();
             exchange.end(reply, failure);
@@ -318,8 +323,17 @@ public final class BatchLane {
     /** A permit for one in-flight request. It is released on the response or after a timeout, and each may let the next request start. */
     private final class Slot {
         private final long takenAtNanos = timer.nanoTime();
+        private final List<BatchedExchange> operations;
         private Runnable disarm = () -> {};
         private boolean released;
+
+        Slot(List<BatchedExchange> operations) {
+            this.operations = operations;
+        }
+
+        boolean hasPlainWrite() {
+            return operations.stream().anyMatch(operation -> operation.batchEntry.isPlainWrite());
+        }
 
         synchronized void releaseAfter(Duration time) {
             disarm.run();
@@ -434,7 +448,7 @@ public final class BatchLane {
                 operations.forEach(operation -> operation.end(null, failure));
                 slot.release();
             } else {
-                measure(slot, operations.size());
+                measure(slot);
                 delivery.accept(() -> deliver(reply), slot::release);
             }
         }
