@@ -43,15 +43,18 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
         for (String name : factory.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, false, false)) {
             if (factory instanceof BeanDefinitionRegistry registry
                     && registry.containsBeanDefinition(name)
-                    && isSpringsDefault(registry.getBeanDefinition(name))) {
+                    && isSpringsDefault(registry.getBeanDefinition(name), factory)) {
                 registry.removeBeanDefinition(name);
                 registry.registerBeanDefinition(name, definition());
             }
         }
     }
 
-    private static boolean isSpringsDefault(BeanDefinition definition) {
-        return SchedulingConfiguration.class.getName().equals(definition.getFactoryBeanName());
+    /** Tests the type of the defining configuration, because an application can change the names of beans. */
+    private static boolean isSpringsDefault(BeanDefinition definition, ConfigurableListableBeanFactory factory) {
+        String configuration = definition.getFactoryBeanName();
+        Class<?> type = configuration == null ? null : factory.getType(configuration, false);
+        return type != null && SchedulingConfiguration.class.isAssignableFrom(type);
     }
 
     private static BeanDefinition definition() {

@@ -49,6 +49,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
@@ -647,6 +648,15 @@ class JobsIT {
         @Scheduled(fixedDelay = 10)
         @LeaderOnly(catchUp = true)
         void run() {}
+    }
+
+    @Test
+    void runsAreRecordedWhateverTheNameOfSpringsConfiguration() {
+        try (Instance instance = start(List.of(), Daily.class, SchedulingConfiguration.class)) {
+            assertThat(instance.context.getBeanNamesForType(SchedulingConfiguration.class))
+                    .containsExactly("schedulingConfiguration");
+            eventually(() -> record("daily").contains("since="));
+        }
     }
 
     /** Replaces the processor of {@code @EnableScheduling} with the application's own. */
