@@ -54,7 +54,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Maven Central's publishing plugin ignores maven.deploy.skip. -->
     <skipPublishing>${maven.deploy.skip}</skipPublishing>
-    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The newest one whose native transport resolves, too. -->
     <netty.version>4.2.22.Final</netty.version>
