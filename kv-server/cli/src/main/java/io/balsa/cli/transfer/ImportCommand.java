@@ -42,7 +42,7 @@ import picocli.CommandLine.ParentCommand;
                     + ". A larger one needs --files or --non-atomic; after an interruption, run it again.",
             "With the URL of a running etcd, it also copies leases, users and roles, and then compares both sides. It"
                     + " raises Balsa's revision above etcd's, and discards older history. A file from etcd raises the"
-                    + " revision if permitted."
+                    + " revision too. Both need the permission 'operate'."
         },
         footerHeading = "%nExample:%n",
         footer = {

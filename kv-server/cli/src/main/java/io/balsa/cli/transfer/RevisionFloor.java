@@ -31,7 +31,7 @@ record RevisionFloor(long etcdRevision) {
      */
     String applyForDump(BalsaClient client, boolean dryRun) {
         if (dryRun) {
-            return describeRevisions(true) + ", if your permissions allow it";
+            return describeRevisions(true) + ", which needs the permission 'operate'";
         }
         HistoryStatus history = client.history().status(CallOption.consistency(Consistency.LINEARIZABLE));
         // Opening the etcd port takes revision 1.
