@@ -253,8 +253,8 @@ public final class BatchLane {
         if (queue.writes()) {
             synchronized (this) {
                 responseNanosMin = Math.min(responseNanosMin, timer.nanoTime() - slot.takenAtNanos);
-                isSlowWithFewCallers =
-                        responseNanosMin >= SLOW_LINK_NANOS && slot.operations.size() + waiting.size() <= FEW_CALLERS_MAX;
+                isSlowWithFewCallers = responseNanosMin >= SLOW_LINK_NANOS
+                        && slot.operations.size() + waiting.size() <= FEW_CALLERS_MAX;
             }
         }
     }

@@ -394,7 +394,9 @@ final class MigrationTest {
         target.server.client.access().enable();
 
         target.server.load(DUMP, "--token-file=" + token).failed(4, "'operate'", "--keep-revision");
-        Result result = target.server.load(DUMP, "--token-file=" + token, "--keep-revision").succeeded();
+        Result result = target.server
+                .load(DUMP, "--token-file=" + token, "--keep-revision")
+                .succeeded();
 
         assertThat(result.out()).contains("1 created");
     }
