@@ -55,6 +55,12 @@ final class ClientSimulationTest {
         run(LongStream.of(8_100_023));
     }
 
+    @Test
+    @Tag("slow")
+    void probesOnASlowLinkMayExceedATightDeadline() throws Exception {
+        run(LongStream.of(38_223_383));
+    }
+
     /** Ends at the first failure, because planted bugs use this test. */
     @Test
     @Tag("on-demand")
