@@ -15,6 +15,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringValueResolver;
 
 /**
@@ -54,7 +55,7 @@ public final class JobSchedulingPostProcessor extends ScheduledAnnotationBeanPos
     private static boolean isSpringsDefault(BeanDefinition definition, ConfigurableListableBeanFactory factory) {
         String configuration = definition.getFactoryBeanName();
         Class<?> type = configuration == null ? null : factory.getType(configuration, false);
-        return type != null && SchedulingConfiguration.class.isAssignableFrom(type);
+        return type != null && ClassUtils.getUserClass(type) == SchedulingConfiguration.class;
     }
 
     private static BeanDefinition definition() {
