@@ -34,7 +34,7 @@ enum Section {
             ""),
     CLOUD_DISKS(
             "Cloud disks",
-            "The same values, with a simulated delay of 2 ms in every flush. Half of the calls of `mix` are gets.",
+            "Small values, with a simulated delay of 2 ms in every flush. Half of the calls of `mix` are gets.",
             Section.JAVA_CLIENTS
                     + " --flush-delay-ms 2 --workloads mix,put,get --clients 256,1 --settle 50 --seconds 2 --rounds 3",
             "runs.csv",

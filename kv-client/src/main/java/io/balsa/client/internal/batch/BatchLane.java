@@ -38,7 +38,7 @@ public final class BatchLane {
 
     /**
      * On a slow link, up to this many callers send their writes without waiting for each other. That would double their
-     * latency, and save little work. Plain writes always wait for each other, so that they need only one connection.
+     * latency, and save little work. Plain writes still wait for each other, so that they open no connections.
      */
     private static final int FEW_CALLERS_MAX = 16;
 
