@@ -59,7 +59,8 @@ final class Hindrances {
     }
 
     private void slowLink(BalsaClient visitor) {
-        // Exempt, by "TLS" in the client's guide: probing a name's addresses for a new connection is a further slow step.
+        // Exempt, by "TLS" in the client's guide: probing a name's addresses for a new connection is a further slow
+        // step.
         CallOption deadline = network.route == Network.Route.NAME ? AMPLE : TIGHT;
         network.latencyMillis = SLOW_MILLIS;
         mustSucceed(() -> {
