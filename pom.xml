@@ -7,7 +7,7 @@
 
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Balsa</name>
   <description>A Raft-replicated key-value store for the few facts that a whole system must agree on</description>

@@ -198,7 +198,7 @@ spec:
               app.kubernetes.io/instance: balsa
       containers:
         - name: balsa
-          image: "balsa:0.10.0"
+          image: "balsa:0.11.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
