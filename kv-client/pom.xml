@@ -281,11 +281,6 @@
             <accessModifier>public</accessModifier>
             <excludes>
               <exclude>io.balsa.client.internal</exclude>
-              <!-- Removed since the last release; see the changelog. -->
-              <exclude>io.balsa.client.KeyValue#KeyValue(io.balsa.client.Key,java.nio.ByteBuffer,long,long,long)</exclude>
-              <exclude>io.balsa.client.LeasePage$Item#LeasePage$Item(io.balsa.client.LeaseInfo,java.lang.String,java.lang.String)</exclude>
-              <exclude>io.balsa.client.ClusterStatus#ClusterStatus(long,java.lang.String,java.lang.String,long,long,java.util.List)</exclude>
-              <exclude>io.balsa.client.ClusterStatus$Member#ClusterStatus$Member(java.lang.String,java.lang.String,java.lang.String,java.lang.String,long)</exclude>
             </excludes>
             <onlyModified>true</onlyModified>
             <ignoreMissingClasses>true</ignoreMissingClasses>
@@ -298,14 +293,14 @@
         <!-- Compatibility is transitive, so the newest release suffices. kv-server/compatibility records its public classes. -->
         <executions>
           <execution>
-            <id>api-of-58fbba43</id>
+            <id>api-of-032aaaaa</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/58fbba43.jar</path>
+                  <path>${project.basedir}/src/released/032aaaaa.jar</path>
                 </file>
               </oldVersion>
             </configuration>

@@ -395,10 +395,6 @@
             </includes>
             <excludes>
               <exclude>io.balsa.spring.internal</exclude>
-              <!-- Removed on purpose: these records have only their canonical constructors. -->
-              <exclude>io.balsa.spring.BalsaProperties#BalsaProperties(java.util.List,java.lang.String,java.nio.file.Path,java.time.Duration,io.balsa.client.Consistency,io.balsa.spring.BalsaProperties$Tls)</exclude>
-              <exclude>io.balsa.spring.BalsaProperties$Tls#BalsaProperties$Tls(java.nio.file.Path,java.nio.file.Path,java.nio.file.Path)</exclude>
-              <exclude>io.balsa.spring.ElectionProperties#ElectionProperties(boolean,java.lang.String,java.time.Duration,java.lang.String,java.time.Duration)</exclude>
             </excludes>
             <onlyModified>true</onlyModified>
             <ignoreMissingClasses>true</ignoreMissingClasses>
@@ -411,14 +407,14 @@
         <!-- The public classes of the newest release, which kv-server/compatibility records. -->
         <executions>
           <execution>
-            <id>api-of-58fbba43</id>
+            <id>api-of-032aaaaa</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/58fbba43.jar</path>
+                  <path>${project.basedir}/src/released/032aaaaa.jar</path>
                 </file>
               </oldVersion>
             </configuration>

@@ -156,14 +156,14 @@
         <!-- The public classes of the newest release, which kv-server/compatibility records. -->
         <executions>
           <execution>
-            <id>api-of-58fbba43</id>
+            <id>api-of-032aaaaa</id>
             <goals>
               <goal>cmp</goal>
             </goals>
             <configuration>
               <oldVersion>
                 <file>
-                  <path>${project.basedir}/src/released/58fbba43.jar</path>
+                  <path>${project.basedir}/src/released/032aaaaa.jar</path>
                 </file>
               </oldVersion>
             </configuration>

@@ -34,4 +34,4 @@ END
 k() { command kubectl "$@"; }
 
 # extract_released_chart DIRECTORY: writes the chart of the last release.
-extract_released_chart() { git -C "$DEPLOY/.." archive --prefix "$1/" 58fbba43:deploy/helm | tar -x; }
+extract_released_chart() { git -C "$DEPLOY/.." archive --prefix "$1/" 032aaaaa:deploy/helm | tar -x; }

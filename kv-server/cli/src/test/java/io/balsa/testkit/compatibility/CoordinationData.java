@@ -65,6 +65,42 @@ public final class CoordinationData {
                 .succeedAt(server);
         writeSessions(server, name);
         stepDown(server, name + "-moved");
+        combinedRenewal(server);
+        lockTransaction(server, name + "-shared");
+    }
+
+    /** Renews two leases with one log entry of command version 11. */
+    private void combinedRenewal(ServerProcess server) throws IOException, InterruptedException {
+        List<String> renewals = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            String lease = grant(server);
+            renewals.add("{\"op\":\"keepalive\",\"lease\":" + lease + "}");
+            reads.add(Exchange.of("GET /v1/leases/" + lease, ""));
+        }
+        String batch = "{\"operations\":[" + String.join(",", renewals) + "]}";
+        Exchange.of("POST /v1/batch", batch, "Kv-Combine-Renewals: true").succeedAt(server);
+    }
+
+    /** Tests a lock, counts keys, appends with a TTL and releases the lock, in one transaction of command version 11. */
+    private void lockTransaction(ServerProcess server, String name) throws IOException, InterruptedException {
+        String fence = Exchange.of("POST /v1/locks/" + name, "{\"ttl\":\"" + TTL + "\"}")
+                .succeedAt(server)
+                .field("fence");
+        String body = """
+                {"if":[{"lock":"%1$s","fence":%2$s},{"prefix":"%1$s/","count":1,"compare":"<"}],\
+                "then":[{"append":{"prefix":"%1$s/","value":"x","ttl":"%3$s"}},\
+                {"unlock":{"lock":"%1$s","fence":%2$s}}]}""".formatted(name, fence, TTL);
+        Exchange transaction = Exchange.of("POST /v1/txn", body, "Idempotency-Key: txn-" + name);
+        transaction.succeedAt(server);
+        retry(transaction);
+        reads.add(Exchange.of("GET /v1/kv?prefix=" + name + "/", ""));
+        reads.add(Exchange.of("GET /v1/locks/" + name, ""));
+    }
+
+    private static String grant(ServerProcess server) throws IOException, InterruptedException {
+        return Exchange.of("POST /v1/leases", "{\"ttl\":\"" + TTL + "\"}")
+                .succeedAt(server)
+                .field("lease");
     }
 
     /** Leaves a lock with an earlier holder in its history, a holder that was asked to step down, and a waiter. */
@@ -140,9 +176,7 @@ public final class CoordinationData {
     }
 
     private void lease(ServerProcess server, String name) throws IOException, InterruptedException {
-        String lease = Exchange.of("POST /v1/leases", "{\"ttl\":\"" + TTL + "\"}")
-                .succeedAt(server)
-                .field("lease");
+        String lease = grant(server);
         Exchange.of("PUT /v1/kv/" + name + "/leased?lease=" + lease, "x").succeedAt(server);
         Exchange.of("PUT /v1/kv/" + name + "/expiring?ttl=" + TTL, "x").succeedAt(server);
         Exchange keepAlive = Exchange.of("POST /v1/leases/" + lease + "/keepalive", "");

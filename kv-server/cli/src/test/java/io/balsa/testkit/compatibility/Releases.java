@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** The recordings of releases: stored data, in a folder for the first commit of each format, and the last release's responses. */
 public final class Releases {
-    public static final String NEWEST = "58fbba43";
+    public static final String NEWEST = "032aaaaa";
 
     /** The first revision after a restore. It is ahead of the clock, which would otherwise determine it. */
     public static final String RESTORED_REVISION = "7000000000000000";
