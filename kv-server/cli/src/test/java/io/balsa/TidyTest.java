@@ -197,7 +197,7 @@ class TidyTest {
     }
 
     @Test
-    void tlsDependsOnlyOnNettyPemAndLogging() {
+    void tlsDependsOnlyOnNettyPemTextAndLogging() {
         classes()
                 .that()
                 .resideInAPackage("io.balsa.tls..")
@@ -206,6 +206,7 @@ class TidyTest {
                 .resideInAnyPackage(
                         "io.balsa.tls..",
                         "io.balsa.client.internal.pem",
+                        "io.balsa.client.internal.support",
                         "io.balsa.base.logging..",
                         "io.netty..",
                         "java..",

@@ -47,12 +47,13 @@ final class ServerTls implements AutoCloseable {
         return raft;
     }
 
-    /** Returns the earliest expiry time of the certificates in use, or null without TLS. */
+    /** Returns the earliest expiry time of the certificates in use, or null if none expires. */
     @Nullable
     Instant expiry() {
         return Stream.of(http, raft)
                 .filter(Objects::nonNull)
                 .map(TlsPort::expiry)
+                .filter(Objects::nonNull)
                 .min(Instant::compareTo)
                 .orElse(null);
     }

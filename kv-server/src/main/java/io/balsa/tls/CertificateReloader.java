@@ -69,16 +69,18 @@ final class CertificateReloader {
         } catch (IOException unusable) {
             rejectedFiles = files;
             LOG.error(
-                    "{}: {}. The previous certificate stays in use; it expires at {}",
+                    "{}: {}. The previous certificate stays in use{}",
                     config.port(),
                     unusable.getMessage(),
-                    expiry());
+                    config.isFromToken() ? "" : "; it expires at " + expiry());
         }
     }
 
     private void logLoaded() {
         PeerCertificate subject = PeerCertificate.of(inUse.certificate());
-        if (Instant.now().plus(EXPIRY_WARNING).isAfter(expiry())) {
+        if (config.isFromToken()) {
+            LOG.info("{}: derived the TLS key from the operator token in {}", config.port(), config.key());
+        } else if (Instant.now().plus(EXPIRY_WARNING).isAfter(expiry())) {
             LOG.warn(
                     "{}: certificate {} for {} expires soon, at {}",
                     config.port(),

@@ -33,12 +33,10 @@ record Contexts(SslContext server, @Nullable SslContext client, X509Certificate 
             if (config.caFile() == null) {
                 return new Contexts(server.build(), null, credentials.certificate());
             }
-            boolean mutual = config.clientCertificates() == TlsConfig.ClientCertificates.MUTUAL;
-            PeerTrust trust =
-                    new PeerTrust(jdkTrustManager(credentials.authorities()), config.caFile(), config.names(), mutual);
+            PeerTrust trust = new PeerTrust(jdkTrustManager(credentials.authorities()), config);
             boolean certificateOptional = config.clientCertificates().areOptional();
             server.trustManager(trust).clientAuth(certificateOptional ? ClientAuth.OPTIONAL : ClientAuth.REQUIRE);
-            if (!mutual) {
+            if (!config.clientCertificates().areMutual()) {
                 return new Contexts(server.build(), null, credentials.certificate());
             }
             checkOwnCertificate(config, trust, chain);

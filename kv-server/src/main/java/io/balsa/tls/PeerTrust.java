@@ -1,7 +1,6 @@
 package io.balsa.tls;
 
 import java.net.Socket;
-import java.nio.file.Path;
 import java.security.SignatureException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
@@ -20,20 +19,12 @@ final class PeerTrust extends X509ExtendedTrustManager {
     static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
     private final X509ExtendedTrustManager jdk;
-    private final Path authorities;
-    private final AllowedNames names;
-    private final boolean mutual;
+    private final TlsConfig config;
 
-    /**
-     * @param authorities the CA file from which {@code jdk} was built, for error messages
-     * @param mutual whether both ends are Balsa servers. A certificate must then be valid for both client and server
-     *     authentication; otherwise any client certificate from the same CA could be used to impersonate a server
-     */
-    PeerTrust(X509ExtendedTrustManager jdk, Path authorities, AllowedNames names, boolean mutual) {
+    /** Wraps {@code jdk}, which trusts the CAs of {@code config}. */
+    PeerTrust(X509ExtendedTrustManager jdk, TlsConfig config) {
         this.jdk = jdk;
-        this.authorities = authorities;
-        this.names = names;
-        this.mutual = mutual;
+        this.config = config;
     }
 
     /** The JDK's verification of the chain for the remote end's role, client or server. */
@@ -49,17 +40,31 @@ final class PeerTrust extends X509ExtendedTrustManager {
         }
         try {
             jdkCheck.run();
-            if (mutual) {
+            if (config.clientCertificates().areMutual()) {
+                // Otherwise, any client certificate from the same CA could be used to impersonate a server.
                 jdk.checkClientTrusted(chain, ANY_KEY_EXCHANGE);
                 jdk.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
             }
         } catch (CertificateException rejected) {
+            throw new CertificateException(explain(chain[0], rejected), rejected);
+        }
+        if (!config.names().allow(certificate)) {
             throw new CertificateException(
-                    "the certificate for " + certificate + " " + reason(rejected) + " (" + authorities + ")", rejected);
+                    "the certificate is for " + certificate + "; allowed names: " + config.names());
         }
-        if (!names.allow(certificate)) {
-            throw new CertificateException("the certificate is for " + certificate + "; allowed names: " + names);
+    }
+
+    private String explain(X509Certificate remote, CertificateException rejected) {
+        if (config.isFromToken() && RaftKey.names(remote)) {
+            return "the peer has another operator token than " + config.key()
+                    + "; give all servers the same --operator-token";
         }
+        if (config.isFromToken() || RaftKey.names(remote)) {
+            return "only one of the two servers has certificates, and the other derives its key from --operator-token;"
+                    + " to switch between them, first restart all servers with --tls-optional";
+        }
+        return "the certificate for " + PeerCertificate.of(remote) + " " + reason(rejected) + " (" + config.caFile()
+                + ")";
     }
 
     private static String reason(CertificateException rejected) {

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS settings of one port. All files are in PEM format.
+ * The TLS settings of one port. The files are in PEM format, unless it {@link #isFromToken}.
  *
  * @param port the port's name in logs and metrics
  * @param certificate the certificate file, including any intermediate certificates that clients need
@@ -31,7 +31,13 @@ public record TlsConfig(
         /** A valid client certificate is required, and authenticates the user that it names. */
         REQUIRED,
         /** Mutual TLS between servers: each end presents its certificate and verifies the other's. */
-        MUTUAL;
+        MUTUAL,
+        /** Like {@link #MUTUAL}, but both ends derive their certificate from the same token. */
+        SHARED_TOKEN;
+
+        boolean areMutual() {
+            return this == MUTUAL || this == SHARED_TOKEN;
+        }
 
         boolean areOptional() {
             return this == OPTIONAL || this == LOGIN;
@@ -65,5 +71,15 @@ public record TlsConfig(
     /** Returns the settings for the peer port, which uses mutual TLS. */
     public static TlsConfig forPeers(Path certificate, Path key, Path caFile, AllowedNames names, boolean optional) {
         return new TlsConfig("raft", certificate, key, caFile, ClientCertificates.MUTUAL, names, optional);
+    }
+
+    /** Returns the settings for a peer port without certificates, whose key is derived from the operator token. */
+    public static TlsConfig forPeersWithToken(Path file, boolean optional) {
+        return new TlsConfig("raft", file, file, file, ClientCertificates.SHARED_TOKEN, AllowedNames.ALL, optional);
+    }
+
+    /** Returns whether the operator token's file stands for the certificate, the key and the CA. */
+    public boolean isFromToken() {
+        return clientCertificates == ClientCertificates.SHARED_TOKEN;
     }
 }

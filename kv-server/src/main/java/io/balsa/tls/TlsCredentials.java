@@ -21,17 +21,37 @@ record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X509Cert
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
     /** A snapshot of a port's files. Two snapshots are equal if the files did not change. */
-    record Files(PemFile certificate, PemFile key, @Nullable PemFile authorities) {
+    sealed interface Files {
         static Files read(TlsConfig config) {
-            return new Files(
+            if (config.isFromToken()) {
+                try {
+                    return new Token(TokenFile.read(config.key()), null);
+                } catch (IOException unusable) {
+                    return new Token("", String.valueOf(unusable.getMessage()));
+                }
+            }
+            return new PemFiles(
                     PemFile.read(config.certificate()),
                     readSecret(config.key()),
                     config.caFile() == null ? null : PemFile.read(config.caFile()));
         }
     }
 
+    private record PemFiles(
+            PemFile certificate, PemFile key, @Nullable PemFile authorities) implements Files {}
+
+    private record Token(String token, @Nullable String readError) implements Files {}
+
     /** Parses and validates the files. Throws an IOException that names the file and the cause if they are unusable. */
     static TlsCredentials of(Files files, Instant now) throws IOException {
+        return switch (files) {
+            case PemFiles pem -> parse(pem, now);
+            case Token file when file.readError() != null -> throw new IOException(file.readError());
+            case Token file -> RaftKey.derive(file.token());
+        };
+    }
+
+    private static TlsCredentials parse(PemFiles files, Instant now) throws IOException {
         PrivateKey key = files.key().privateKey();
         if (!ALGORITHMS.contains(key.getAlgorithm())) {
             throw new IOException(files.key().path() + " has a key of type " + key.getAlgorithm()

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Distinguishes TLS from plaintext by a connection's first byte, then replaces itself with the matching handlers. */
@@ -15,11 +16,11 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
 
     private final TlsPort port;
     private final List<String> protocols;
-    private final Runnable rejectPlaintext;
+    private final IntConsumer rejectPlaintext;
     private final long sinceNanos = System.nanoTime();
     private @Nullable Future<?> handshakeTimeout;
 
-    TlsDetector(TlsPort port, List<String> protocols, Runnable rejectPlaintext) {
+    TlsDetector(TlsPort port, List<String> protocols, IntConsumer rejectPlaintext) {
         this.protocols = protocols;
         this.port = port;
         this.rejectPlaintext = rejectPlaintext;
@@ -49,7 +50,8 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE) {
+        byte first = bytes.getByte(bytes.readerIndex());
+        if (first == HANDSHAKE) {
             long waitedMillis = port.isOptional() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
             context.pipeline()
                     .replace(this, TlsPort.HANDLER, port.serverHandler(context.channel(), protocols, waitedMillis));
@@ -57,7 +59,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
             context.pipeline().remove(this);
             port.countPlaintext();
             if (!port.isOptional()) {
-                rejectPlaintext.run();
+                rejectPlaintext.accept(first);
             }
         }
         context.fireChannelRead(message);

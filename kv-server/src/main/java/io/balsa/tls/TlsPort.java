@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -63,10 +64,10 @@ public final class TlsPort implements AutoCloseable {
     /**
      * Adds TLS to an accepted connection. Must be called on the connection's event loop, before anything is read.
      *
-     * @param rejectPlaintext called if the client speaks plaintext although TLS is required; the received bytes are still
-     *     passed on afterwards
+     * @param rejectPlaintext called with the first byte if the client speaks plaintext although TLS is required; the
+     *     received bytes are still passed on afterwards
      */
-    public void accept(Channel channel, Runnable rejectPlaintext) {
+    public void accept(Channel channel, IntConsumer rejectPlaintext) {
         accept(channel, List.of(), rejectPlaintext);
     }
 
@@ -77,7 +78,7 @@ public final class TlsPort implements AutoCloseable {
      * @param protocols the protocols to offer, most preferred first
      * @param rejectPlaintext called if the client speaks plaintext although TLS is required
      */
-    public void accept(Channel channel, List<String> protocols, Runnable rejectPlaintext) {
+    public void accept(Channel channel, List<String> protocols, IntConsumer rejectPlaintext) {
         channel.pipeline().addFirst(HANDLER, new TlsDetector(this, protocols, rejectPlaintext));
     }
 
@@ -173,8 +174,9 @@ public final class TlsPort implements AutoCloseable {
         return config.port();
     }
 
-    public Instant expiry() {
-        return reloader.expiry();
+    /** Returns when the certificate in use expires, or null if it is derived from the token and never does. */
+    public @Nullable Instant expiry() {
+        return config.isFromToken() ? null : reloader.expiry();
     }
 
     /** Returns the time until the certificate in use expires, which is negative once it has expired. */

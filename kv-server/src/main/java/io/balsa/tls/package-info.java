@@ -5,6 +5,7 @@
  * <ul>
  *   <li>{@code CertificateReloader} polls the PEM files every two seconds, which also detects renames and the symbolic
  *       link swaps of Kubernetes. Invalid files are logged once, and the current certificates stay in use.
+ *   <li>Without PEM files, {@code RaftKey} derives the peer port's certificate from the operator token.
  *   <li>New certificates affect only new handshakes.
  *   <li>{@code PeerTrust} verifies the remote certificate. Its errors name the certificate and the cause; the remote
  *       end learns only that it was rejected.

@@ -1,6 +1,7 @@
 package io.balsa.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.port.etcd.EtcdClient;
 import io.balsa.port.etcd.rpc.Methods;
@@ -86,6 +87,41 @@ final class ProtectedServerTest {
                             .call(Methods.MEMBER_LIST)
                             .getMembersCount())
                     .isOne();
+        }
+    }
+
+    @Test
+    void requestThatAProxyForwardedIsServedOnlyForAnAllowedHost() throws Exception {
+        node.start("--etcd-port=" + etcdPort, "--allowed-hosts=proxy.example");
+        node.balsa("put", "k", "secret");
+        node.awaitReady();
+        for (String header : new String[] {
+            "Forwarded: for=203.0.113.9",
+            "Via: 1.1 proxy",
+            "X-Forwarded-For: 203.0.113.9",
+            "X-Forwarded-Host: kv.example",
+            "X-Forwarded-Proto: https",
+            "X-Real-IP: 203.0.113.9"
+        }) {
+            String forwarded = node.http + "\r\n" + header;
+            assertThat(get("/v1/kv/k", forwarded))
+                    .startsWith("HTTP/1.1 403 ")
+                    .contains("protected_mode", "a proxy has forwarded", node.http, "--allowed-hosts");
+            assertThat(send(node.httpPort, "DELETE /v1/kv/k", forwarded, "")).startsWith("HTTP/1.1 403 ");
+            assertThat(range(forwarded)).startsWith("HTTP/1.1 403 ");
+            assertThat(get("/readyz", forwarded)).startsWith("HTTP/1.1 200 ");
+            assertThat(get("/v1/kv/k", "proxy.example\r\n" + header)).contains("secret");
+            assertThat(range("proxy.example\r\n" + header)).startsWith("HTTP/1.1 200 ");
+        }
+    }
+
+    @Test
+    void grpcCallThatAProxyForwardedIsRejected() throws Exception {
+        node.start("--etcd-port=" + etcdPort);
+        node.awaitReady();
+        try (EtcdClient grpc = EtcdClient.connect(etcdPort)) {
+            assertThatThrownBy(() -> grpc.with("x-forwarded-for", "203.0.113.9").call(Methods.MEMBER_LIST))
+                    .hasMessageContaining("a proxy has forwarded");
         }
     }
 

@@ -100,6 +100,17 @@ public final class LocalNode implements AutoCloseable {
     }
 
     public String startUntilLogged(String text, String... options) throws IOException, InterruptedException {
+        return runUntilLogged(
+                text, () -> server = Server.start(config(steady(options)), Host.embedded(memoryBytes), 0));
+    }
+
+    /** A step of a test that may block. */
+    public interface Action {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** Runs an action, waits until a server in this JVM has logged {@code text}, and returns what was logged meanwhile. */
+    public static String runUntilLogged(String text, Action action) throws IOException, InterruptedException {
         StringWriter log = new StringWriter();
         AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
             @Override
@@ -111,7 +122,7 @@ public final class LocalNode implements AutoCloseable {
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(appender);
         try {
-            server = Server.start(config(steady(options)), Host.embedded(memoryBytes), 0);
+            action.run();
             await().pollDelay(Duration.ZERO)
                     .atMost(WAIT_MAX)
                     .untilAsserted(() -> assertThat(log.toString()).contains(text));

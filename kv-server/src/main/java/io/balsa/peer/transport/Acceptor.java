@@ -29,6 +29,10 @@ final class Acceptor {
     /** Limits the connected servers. Non-members are accepted too, because the local membership may be outdated. */
     static final int ESTABLISHED_MAX = 128;
 
+    private static final String PLAIN_TEXT = "the peer uses plain text, but this server requires TLS. Give the peer the"
+            + " same --operator-token or --tls-ca. While you upgrade the members or enable TLS, start this server with"
+            + " --tls-optional";
+
     private final Vertx vertx;
     private final NodeId self;
     private final HelloFactory hellos;
@@ -109,7 +113,8 @@ final class Acceptor {
         if (tls != null) {
             tls.accept(
                     VertxInternals.channel(socket),
-                    () -> reject(connection, "the peer uses plain text, but this server requires TLS"));
+                    firstByte -> reject(
+                            connection, FrameReader.isHttpRequest(firstByte) ? FrameReader.HTTP_REQUEST : PLAIN_TEXT));
         }
     }
 

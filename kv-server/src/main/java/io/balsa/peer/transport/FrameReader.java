@@ -20,6 +20,9 @@ final class FrameReader {
     /** The letters {@code HTTP}, which start a response, read as a frame length. */
     private static final int HTTP_RESPONSE = 0x48545450;
 
+    static final String HTTP_REQUEST =
+            "this looks like HTTP, but this is the Raft port; clients must use the address of --http";
+
     private int lengthMax;
     private byte[] bytes = new byte[INITIAL_CAPACITY_BYTES];
     private int start;
@@ -28,6 +31,11 @@ final class FrameReader {
     /** Creates a reader that rejects frames longer than {@code lengthMax} as soon as their length has arrived. */
     FrameReader(int lengthMax) {
         this.lengthMax = lengthMax;
+    }
+
+    /** Returns whether a connection's first byte is that of an HTTP method. No valid frame length starts with a letter. */
+    static boolean isHttpRequest(int firstByte) {
+        return firstByte >= 'A' && firstByte <= 'Z';
     }
 
     void lengthMax(int newLengthMax) {
@@ -54,10 +62,14 @@ final class FrameReader {
         ByteBuffer unread = ByteBuffer.wrap(bytes, start, end - start);
         int length = unread.getInt();
         if (length >>> 24 == TLS_HANDSHAKE_BYTE) {
-            throw new MalformedFrameException("received a TLS handshake, but this server uses plain text");
+            throw new MalformedFrameException("received a TLS handshake, but this server uses plain text; give it the"
+                    + " same --operator-token as the other servers, or their --tls-ca");
         }
         if (length == HTTP_RESPONSE) {
             throw new MalformedFrameException("this is an HTTP port; use the server's Raft address (--raft)");
+        }
+        if (isHttpRequest(length >>> 24)) {
+            throw new MalformedFrameException(HTTP_REQUEST);
         }
         if (length < Frame.HEADER_BYTES - Frame.PREFIX_BYTES || length > lengthMax) {
             throw new MalformedFrameException("invalid frame length of " + Integer.toUnsignedString(length)

@@ -2,7 +2,6 @@ package io.balsa.server.auth;
 
 import static io.balsa.base.logging.ServerLog.LOG;
 
-import io.balsa.client.internal.support.TextFile;
 import io.balsa.kv.Access;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
@@ -20,18 +19,20 @@ import io.balsa.node.WriteResult;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.report.audit.AuditEntry;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.tls.PrivateFile;
+import io.balsa.tls.TokenFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code --auth} and {@code --operator-token} while this server is the leader. Without a token file, each
  * leader generates a token, and saves it before it proposes it, so that a crash cannot lose it. A token from the file is
- * assigned to the operator unless it was revoked.
+ * assigned to the operator unless it was revoked, and replaces the earlier tokens of both options (ADR 53).
  */
 public final class OperatorToken {
     /** The interval between calls of {@link #poll}. */
@@ -43,9 +44,9 @@ public final class OperatorToken {
     private static final int WARN_AFTER_INTERVALS = 50;
 
     private static final int TIMEOUT_MILLIS = 5_000;
-    private static final int FILE_BYTES_MAX = 4_096;
-    /** The minimum length of a token, so that it cannot be guessed. */
-    private static final int CHARS_MIN = 32;
+
+    private static final String FILE_LABEL = "--operator-token";
+    private static final String GENERATED_LABEL = "--auth";
 
     private final Node node;
     private final Executor worker;
@@ -87,34 +88,15 @@ public final class OperatorToken {
         this.file = access.operatorToken();
         this.required = access.authEnabled();
         if (file != null) {
-            fromFile = Tokens.credential(read(file));
+            fromFile = Tokens.credential(TokenFile.read(file));
         }
-    }
-
-    public static String read(Path file) throws IOException {
-        PrivateFile.check(file, "token");
-        byte[] bytes;
-        try (var in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-        }
-        String token;
-        try {
-            token = TextFile.decode(bytes, file.toString()).strip();
-        } catch (IllegalArgumentException noText) {
-            throw new IOException(noText.getMessage(), noText);
-        }
-        if (!token.matches("[\\x21-\\x7e]{" + CHARS_MIN + "," + FILE_BYTES_MAX + "}")) {
-            throw new IOException(file + " does not contain a valid token: expected at least " + CHARS_MIN
-                    + " ASCII characters without spaces");
-        }
-        return token;
     }
 
     /** Reads the token file again. Blocks. */
     public void reload() {
         try {
             if (file != null) {
-                Credential current = Tokens.credential(read(file));
+                Credential current = Tokens.credential(TokenFile.read(file));
                 synchronized (this) {
                     fromFile = current;
                 }
@@ -124,11 +106,13 @@ public final class OperatorToken {
         }
     }
 
-    /** Enables authentication or installs the file's token, if that is needed and this server is the leader. */
+    /** Enables authentication, installs the file's token or revokes a replaced one, if this server is the leader. */
     public synchronized void poll() {
         Access access = node.access();
         report(access);
-        if (!inFlight && node.status().isLeader() && (isPending(access) || lacksFileToken(access))) {
+        if (!inFlight
+                && node.status().isLeader()
+                && (isPending(access) || lacksFileToken(access) || replacedToken(access) != null)) {
             inFlight = true;
             // After a restart the local state may not yet show that authentication was turned off.
             node.read(new Query.AccessSnapshot(), Consistency.LINEARIZABLE, TIMEOUT_MILLIS, this::decide);
@@ -162,6 +146,39 @@ public final class OperatorToken {
             warn("--operator-token is ignored: the operator has too many tokens; delete one with 'balsa token delete'");
         }
         return !full;
+    }
+
+    /**
+     * Returns a token that the file's token has replaced, or null if there is none. A newer token does not count, because
+     * this server's file may be the outdated one.
+     */
+    private @Nullable Credential replacedToken(Access access) {
+        Access.Token own = access.tokens().get(fromFile);
+        if (own == null || !own.user().equals(Role.OPERATOR)) {
+            return null;
+        }
+        return tokensOfOptions(access)
+                .filter(other -> other.getValue().details().createdMillis()
+                        < own.details().createdMillis())
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the operator's tokens that a server has installed, as opposed to those that a user has created. */
+    private static Stream<Map.Entry<Credential, Access.Token>> tokensOfOptions(Access access) {
+        return access.tokens().entrySet().stream().filter(token -> {
+            String label = token.getValue().details().label();
+            return token.getValue().user().equals(Role.OPERATOR)
+                    && (label.equals(FILE_LABEL) || label.equals(GENERATED_LABEL));
+        });
+    }
+
+    /** Returns the creation time of a new token. It follows those of the earlier ones, whatever their leaders' clocks. */
+    private static long creationMillis(Access access) {
+        return tokensOfOptions(access)
+                .mapToLong(token -> token.getValue().details().createdMillis() + 1)
+                .reduce(System.currentTimeMillis(), Math::max);
     }
 
     private void report(Access access) {
@@ -199,7 +216,8 @@ public final class OperatorToken {
         }
         Access access = ((QueryResult.AccessSnapshot) served.result()).access();
         TokenDetails details = new TokenDetails(
-                hasFileToken() ? "--operator-token" : "--auth", System.currentTimeMillis(), TokenDetails.NEVER);
+                hasFileToken() ? FILE_LABEL : GENERATED_LABEL, creationMillis(access), TokenDetails.NEVER);
+        Credential replaced = replacedToken(access);
         if (isPending(access)) {
             if (hasFileToken()) {
                 enable(fromFile, details);
@@ -211,6 +229,8 @@ public final class OperatorToken {
             }
         } else if (lacksFileToken(access)) {
             write(new AccessCommand.PutToken(fromFile, Role.OPERATOR, details), fromFile, "add operator token");
+        } else if (replaced != null) {
+            write(new AccessCommand.DeleteToken(replaced.id()), replaced, "delete replaced operator token");
         }
     }
 
@@ -257,10 +277,14 @@ public final class OperatorToken {
                 && applied.outcome() instanceof Outcome.AccessChanged changed) {
             switch (changed.result()) {
                 case CREATED, REPLACED -> audit.accept(AuditEntry.ofServer(action, Tokens.id(token)));
+                case DELETED -> {
+                    LOG.info("revoked token {}, which the one in {} has replaced", Tokens.id(token), file);
+                    audit.accept(AuditEntry.ofServer(action, Tokens.id(token)));
+                }
                 case REVOKED -> {
                     unusable = token;
                     warn("--operator-token is ignored: token " + Tokens.id(token)
-                            + " was revoked. Write a new token to " + file);
+                            + " was revoked. Write a new token to " + file + " on all servers");
                 }
                 default -> {}
             }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives from the settings what other hosts can reach without authentication. */
 public final class ExposureCheck {
+    private static final String RAFT_OPEN = "raft-open";
+
     private final ServerConfig config;
 
     public ExposureCheck(ServerConfig config) {
@@ -30,12 +32,12 @@ public final class ExposureCheck {
         if (!isOpen(config.tls().http())) {
             return ProtectedMode.OFF;
         }
+        List<String> allowed = config.access().allowedHosts();
         if (config.access().allowsUnauthenticated()) {
-            return new ProtectedMode(
-                    Clients.ALL, config.access().allowedHosts().isEmpty() ? null : hosts(), authEnabled, isReady);
+            return new ProtectedMode(Clients.ALL, allowed.isEmpty() ? null : hosts(), null, authEnabled, isReady);
         }
         Clients local = Listeners.isWildcard(config.addresses().http()) ? Clients.LOOPBACK : Clients.SAME_MACHINE;
-        return new ProtectedMode(local, hosts(), authEnabled, isReady);
+        return new ProtectedMode(local, hosts(), allowed, authEnabled, isReady);
     }
 
     /** Returns whether protected mode may not see that a client of the advertised HTTPS URL runs in this process. */
@@ -77,12 +79,38 @@ public final class ExposureCheck {
         return (servesAll ? clientPorts : 0) + (isRaftOpen() ? 1 : 0);
     }
 
-    /** Logs a warning if the Raft port is open, which protected mode does not cover. Called once at startup. */
+    /** Reports an error if other hosts could act as a server, unless the operator has chosen that. */
+    void checkRaftPort(StartupReport report) {
+        if (!isRaftOpen()) {
+            return;
+        }
+        String setting = "--raft " + config.addresses().raft();
+        String problem = "anyone who can reach this port could act as a server, and read and change all data";
+        if (config.tls().raft() != null) {
+            report.warning(
+                    RAFT_OPEN,
+                    setting,
+                    "with --tls-optional, " + problem,
+                    "Remove --tls-optional as soon as all servers use TLS.");
+        } else if (config.access().authEnabled() || !config.access().allowsUnauthenticated()) {
+            report.error(
+                    RAFT_OPEN,
+                    setting,
+                    problem,
+                    "Give all servers the same random token with --operator-token FILE, or certificates with --tls-ca."
+                            + " In a running cluster, add --tls-optional until all servers have them."
+                            + (config.access().authEnabled()
+                                    ? ""
+                                    : " To run an open cluster instead, set --allow-unauthenticated."));
+        }
+    }
+
+    /** Logs a warning if the operator has chosen a Raft port without TLS. Called once at startup. */
     public void warn() {
-        if (isRaftOpen()) {
+        if (isRaftOpen() && config.tls().raft() == null) {
             LOG.warn(
                     "{} does not authenticate peers: anyone who can reach {} can act as a cluster member."
-                            + " Restrict access to that port, or use --tls-ca; see docs/operating/security.md",
+                            + " Use --operator-token or --tls-ca; see docs/operating/security.md",
                     config.id(),
                     config.addresses().raft());
         }

@@ -5,7 +5,6 @@ import static io.balsa.base.logging.ServerLog.LOG;
 import io.balsa.base.logging.ShellWords;
 import io.balsa.node.StorageException;
 import io.balsa.node.loop.Compaction;
-import io.balsa.server.auth.OperatorToken;
 import io.balsa.server.check.StartupReport.Item;
 import io.balsa.server.check.StartupReport.Severity;
 import io.balsa.server.config.Listeners;
@@ -16,6 +15,7 @@ import io.balsa.storage.datadir.DirectorySummary;
 import io.balsa.tls.CertificateCheck;
 import io.balsa.tls.CertificateHosts;
 import io.balsa.tls.TlsConfig;
+import io.balsa.tls.TokenFile;
 import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
 import java.nio.file.AccessMode;
@@ -58,6 +58,7 @@ public final class StartupCheck {
         StartupCheck check = new StartupCheck(config);
         check.dataDirectory();
         new AddressCheck(config, check.report).run();
+        new ExposureCheck(config).checkRaftPort(check.report);
         check.tls(config.tls().http());
         check.tls(config.tls().raft());
         check.operatorToken();
@@ -146,7 +147,7 @@ public final class StartupCheck {
     }
 
     private void tls(@Nullable TlsConfig tls) {
-        if (tls == null) {
+        if (tls == null || tls.isFromToken()) {
             return;
         }
         TlsConfig http = config.tls().http();
@@ -224,11 +225,9 @@ public final class StartupCheck {
                     "If authentication is off, add --auth.");
         }
         try {
-            OperatorToken.read(file);
+            TokenFile.read(file);
         } catch (IOException unusable) {
-            String problem = Files.isReadable(file)
-                    ? String.valueOf(unusable.getMessage())
-                    : file + " does not exist or is not readable";
+            String problem = String.valueOf(unusable.getMessage());
             report.error("unusable-file", "--operator-token", problem, "Correct the file or the setting.");
         }
     }

@@ -290,30 +290,32 @@ public final class ServerOptions {
     @Option(
             names = "--auth",
             description = "Enable authentication, unless it was disabled with 'balsa access off'. Set"
-                    + " this option on all servers. The first leader writes the operator token to operator.token in"
-                    + " its --data-dir.")
+                    + " this option on all servers. Without --operator-token, the first leader writes the operator"
+                    + " token to operator.token in its --data-dir.")
     private boolean auth;
 
     @Option(
             names = "--allow-unauthenticated",
             description = "While authentication is off, give full access to every client that can connect."
-                    + " Without this option, such a server serves only clients on loopback.")
+                    + " Without this option, such a server serves only clients on loopback. Without --auth, it also"
+                    + " allows a Raft port beyond loopback that authenticates no server.")
     private boolean allowUnauthenticated;
 
     @Option(
             names = "--allowed-hosts",
             paramLabel = "NAME,...",
             description = "Further names to accept in the Host header while authentication is off, such as that of a"
-                    + " local proxy. IP addresses, localhost and the server's advertised names are always accepted."
+                    + " local proxy. IP addresses, localhost and the server's advertised names are always accepted,"
+                    + " unless a header shows that a proxy has forwarded the request."
                     + " Default: none, or all with --allow-unauthenticated")
     private @Nullable String allowedHosts;
 
     @Option(
             names = "--operator-token",
             paramLabel = "FILE",
-            description = "File containing a token for the user 'operator'. Use it instead of the"
-                    + " token that --auth generates, or to replace a lost token. The file is"
-                    + " reloaded when it changes. A deleted token stays revoked.")
+            description = "File containing a random token for the user 'operator', the same on all servers. Without"
+                    + " certificates, the servers also authenticate each other with it. The file is reloaded when it"
+                    + " changes. Its token revokes the previous one, or the one that --auth has generated.")
     private @Nullable Path operatorToken;
 
     @Option(
@@ -368,7 +370,7 @@ public final class ServerOptions {
                             advertised(configured.getOrDefault(self, raftAddress), raftAddress),
                             etcd.config()),
                     new Location(nodeName, zone),
-                    tls.config(),
+                    tls.config(operatorToken),
                     perClient.connectionsMax(),
                     perClient.limits(),
                     perClient.idleMillis(),

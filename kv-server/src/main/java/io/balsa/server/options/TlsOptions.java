@@ -74,11 +74,12 @@ final class TlsOptions {
 
     @Option(
             names = "--tls-optional",
-            description = "Also accept unencrypted connections on both ports. Use this"
-                    + " while enabling or disabling TLS on a running cluster.")
+            description = "Also accept unencrypted connections on both ports, which lets anyone act as a server. Use"
+                    + " this only while adding or removing certificates or --operator-token on a running cluster.")
     private boolean optional;
 
-    ServerConfig.Tls config() {
+    /** Returns the settings of both ports. Without certificates, the Raft port uses the operator token's file, if any. */
+    ServerConfig.Tls config(@Nullable Path operatorToken) {
         if ((certificate == null) != (key == null) || (certificate == null && authorities != null)) {
             throw new IllegalArgumentException(
                     "--tls-cert and --tls-key must be set together, and --tls-ca requires both");
@@ -95,14 +96,14 @@ final class TlsOptions {
         } else if (http != null && clientLogin) {
             http = http.withCertificateLogin();
         }
-        TlsConfig raft = raft();
+        TlsConfig raft = raft(operatorToken);
         if (http == null && raft == null && optional) {
-            throw new IllegalArgumentException("--tls-optional needs --tls-cert and --tls-key");
+            throw new IllegalArgumentException("--tls-optional needs --tls-cert and --tls-key, or --operator-token");
         }
         return new ServerConfig.Tls(http, raft);
     }
 
-    private @Nullable TlsConfig raft() {
+    private @Nullable TlsConfig raft(@Nullable Path operatorToken) {
         AllowedNames names = raftNames == null ? AllowedNames.ALL : allowed(raftNames);
         if (raftCertificate != null && raftKey != null && raftAuthorities != null) {
             return TlsConfig.forPeers(raftCertificate, raftKey, raftAuthorities, names, optional);
@@ -115,10 +116,10 @@ final class TlsOptions {
             return TlsConfig.forPeers(certificate, key, authorities, names, optional);
         }
         if (raftNames != null) {
-            throw new IllegalArgumentException("--raft-tls-names needs TLS between servers: set a"
+            throw new IllegalArgumentException("--raft-tls-names needs certificates between servers: set a"
                     + " certificate, key and CA with the --tls or --raft-tls options");
         }
-        return null;
+        return operatorToken == null ? null : TlsConfig.forPeersWithToken(operatorToken, optional);
     }
 
     private static AllowedNames allowed(List<String> names) {

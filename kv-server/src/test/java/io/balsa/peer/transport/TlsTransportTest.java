@@ -11,11 +11,13 @@ import io.balsa.tls.AllowedNames;
 import io.balsa.tls.TestAuthority;
 import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
+import io.balsa.tls.TokenClients;
 import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that speak TLS to each other: who may join, what is said of whom may not, and how a cluster gets there from plain text. */
 @Timeout(60)
@@ -51,6 +55,13 @@ final class TlsTransportTest extends TransportFixture {
                 files.resolve("ca.crt"),
                 new AllowedNames(List.of(names)),
                 optional));
+        ports.add(port);
+        return port;
+    }
+
+    private TlsPort token(String word, boolean optional) throws IOException {
+        Path file = Files.writeString(Files.createTempFile(directory, "operator", ".token"), word.repeat(32));
+        TlsPort port = new TlsPort(TlsConfig.forPeersWithToken(file, optional));
         ports.add(port);
         return port;
     }
@@ -137,13 +148,63 @@ final class TlsTransportTest extends TransportFixture {
     }
 
     @Test
+    void onlyServersWithTheSameTokenConnect() throws Exception {
+        Server n1 = serve(N1, token("right", false));
+        assertTheyTalk(n1, serve(N2, token("right", false)));
+        addresses.put(N3, freeAddress());
+        Server n3 = serve(N3, token("wrong", false));
+        awaitLine("no connection to n1", "the peer has another operator token");
+        assertThat(n3.transport.isConnectedTo(N1)).isFalse();
+    }
+
+    /** The stranger trusts any server, so that only the server's own check can stop it. */
+    @Test
+    void serverRejectsAClientCertificateFromAnotherToken() throws Exception {
+        Server n1 = serve(N1, token("right", false));
+        try (Socket dialled = TokenClients.trustingAll("wrong".repeat(32))
+                .getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), n1.port)) {
+            dialled.setSoTimeout(20_000);
+            assertThatThrownBy(() -> {
+                        dialled.getOutputStream().write(RawPeer.bytes(helloToFirst(N2)::encode));
+                        dialled.getInputStream().readNBytes(1);
+                    })
+                    .isInstanceOf(IOException.class);
+        }
+        awaitLine("raft: rejected a connection from 127.0.0.1:", "the peer has another operator token");
+        assertThat(n1.handshakes).isEmpty();
+    }
+
+    @Test
+    void tokenAndCertificatesConnectOnlyWhileTlsIsOptional() throws Exception {
+        assertTheyTalk(serve(N1, token("right", true)), serve(N2, tls(AUTHORITY.issue("n2"), true)));
+        addresses.put(N3, freeAddress());
+        Server n3 = serve(N3, token("right", false));
+        awaitLine("no connection to n2", "only one of the two servers has certificates", "--tls-optional");
+        assertThat(n3.transport.isConnectedTo(N2)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void httpRequestIsExplained(boolean hasTls) throws Exception {
+        Server n1 = serve(N1, hasTls ? token("right", false) : null);
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), n1.port)) {
+            client.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            awaitLine("this looks like HTTP, but this is the Raft port", "--http");
+        }
+    }
+
+    @Test
     void plainTextIsRefusedAndLogged() throws Exception {
         Server n1 = serve(N1, tls(AUTHORITY.issue("n1"), false));
         try (RawPeer plain = RawPeer.dial(n1.port)) {
             plain.send(helloToFirst(N2));
             assertThat(plain.awaitClose()).isTrue();
         }
-        awaitLine("rejected a connection from 127.0.0.1:", "the peer uses plain text, but this server requires TLS");
+        awaitLine(
+                "rejected a connection from 127.0.0.1:",
+                "the peer uses plain text, but this server requires TLS",
+                "--tls-optional");
         assertThat(n1.handshakes).isEmpty();
         assertThat(n1.transport.stats().refusals()).isEqualTo(1);
     }

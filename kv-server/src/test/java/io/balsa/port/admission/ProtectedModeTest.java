@@ -6,6 +6,7 @@ import io.balsa.client.internal.support.OneLine;
 import io.balsa.port.admission.ProtectedMode.Clients;
 import io.balsa.port.admission.ProtectedMode.Rejection;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,10 +14,12 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProtectedModeTest {
+    private static final Predicate<CharSequence> DIRECT = _ -> false;
+
     private boolean authenticates;
     private boolean isReady = true;
-    private final ProtectedMode mode =
-            new ProtectedMode(Clients.LOOPBACK, List.of("Proxy.example"), () -> authenticates, () -> isReady);
+    private final ProtectedMode mode = new ProtectedMode(
+            Clients.LOOPBACK, List.of("Proxy.example"), List.of(), () -> authenticates, () -> isReady);
 
     @ParameterizedTest
     @NullSource
@@ -32,7 +35,7 @@ final class ProtectedModeTest {
                 "proxy.example."
             })
     void localClientIsServedByAnAddressOrAKnownName(String host) {
-        assertThat(mode.check(true, host)).isNull();
+        assertThat(mode.check(true, host, DIRECT)).isNull();
     }
 
     @ParameterizedTest
@@ -47,18 +50,18 @@ final class ProtectedModeTest {
                 "1a"
             })
     void otherNameIsRejectedUntilAuthenticationIsOn(String host) {
-        assertThat(mode.check(true, host)).isEqualTo(Rejection.FOREIGN_HOST);
+        assertThat(mode.check(true, host, DIRECT)).isEqualTo(Rejection.FOREIGN_HOST);
         assertThat(Rejection.FOREIGN_HOST.message(host)).contains(host, "--allowed-hosts");
         authenticates = true;
-        assertThat(mode.check(true, host)).isNull();
+        assertThat(mode.check(true, host, DIRECT)).isNull();
     }
 
     @Test
     void remoteClientIsRejectedWithBothRemediesUntilAuthenticationIsOn() {
-        assertThat(mode.check(false, null)).isEqualTo(Rejection.REMOTE_CLIENT);
+        assertThat(mode.check(false, null, DIRECT)).isEqualTo(Rejection.REMOTE_CLIENT);
         assertThat(Rejection.REMOTE_CLIENT.message(null)).contains("--auth ", "--allow-unauthenticated");
         authenticates = true;
-        assertThat(mode.check(false, null)).isNull();
+        assertThat(mode.check(false, null, DIRECT)).isNull();
     }
 
     @ParameterizedTest
@@ -71,17 +74,17 @@ final class ProtectedModeTest {
     @Test
     void rejectionIsTransientWhileTheServerMayNotKnowThatAuthenticationIsOn() {
         isReady = false;
-        assertThat(mode.check(false, null)).isEqualTo(Rejection.NOT_READY);
-        assertThat(mode.check(true, "site.example")).isEqualTo(Rejection.NOT_READY);
-        assertThat(mode.check(true, "localhost")).isNull();
+        assertThat(mode.check(false, null, DIRECT)).isEqualTo(Rejection.NOT_READY);
+        assertThat(mode.check(true, "site.example", DIRECT)).isEqualTo(Rejection.NOT_READY);
+        assertThat(mode.check(true, "localhost", DIRECT)).isNull();
     }
 
     @Test
     void serverThatCatchesUpDuringTheCheckServesTheClient() {
-        ProtectedMode catchingUp = new ProtectedMode(Clients.LOOPBACK, null, () -> authenticates, () -> {
+        ProtectedMode catchingUp = new ProtectedMode(Clients.LOOPBACK, null, null, () -> authenticates, () -> {
             authenticates = true;
             return true;
         });
-        assertThat(catchingUp.check(false, null)).isNull();
+        assertThat(catchingUp.check(false, null, DIRECT)).isNull();
     }
 }

@@ -21,7 +21,7 @@ final class ProcessTokenTest {
 
     @BeforeEach
     void protect() {
-        server.api.useProtectedMode(new ProtectedMode((from, to) -> false, null, () -> false, () -> true));
+        server.api.useProtectedMode(new ProtectedMode((from, to) -> false, null, null, () -> false, () -> true));
     }
 
     @AfterEach

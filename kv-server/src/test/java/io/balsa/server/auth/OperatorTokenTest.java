@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.AccessEdit;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.Query;
+import io.balsa.kv.TokenDetails;
 import io.balsa.kv.codec.CommandCodec;
+import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.machine.Reference;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
@@ -19,7 +22,9 @@ import io.balsa.node.WriteResult;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.port.watch.MachineNode;
 import io.balsa.server.config.ServerConfig;
+import io.balsa.tls.TokenFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,11 +40,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 class OperatorTokenTest {
     private static final String GIVEN = "the-operators-token-from-a-secret";
+    private static final String NEXT = "the-token-that-replaces-the-given-one";
 
     @TempDir
     private Path directory;
 
-    private final MachineNode node = new MachineNode(Reference.machine(), Runnable::run);
+    private final MachineNode node = new MachineNode(currentMachine(), Runnable::run);
+
+    private static KvStateMachine currentMachine() {
+        KvStateMachine machine = Reference.machine();
+        machine.applyMembership(1, ByteBuffer.allocate(1), CommandVersions.NEWEST);
+        return machine;
+    }
 
     private OperatorToken token(@Nullable Path file, boolean limited) throws IOException {
         return new OperatorToken(node, Runnable::run, entry -> {}, access(file, limited), directory);
@@ -59,7 +71,7 @@ class OperatorTokenTest {
     }
 
     private @Nullable String userOfSavedToken() throws IOException {
-        return node.access().userOf(Tokens.credential(OperatorToken.read(saved())));
+        return node.access().userOf(Tokens.credential(TokenFile.read(saved())));
     }
 
     @Test
@@ -115,6 +127,56 @@ class OperatorTokenTest {
         slowDisk.remove().run();
         assertThat(saved()).doesNotExist();
         assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(GIVEN));
+    }
+
+    private static void settle(OperatorToken token) {
+        for (int i = 0; i < 4; i++) {
+            token.poll();
+        }
+    }
+
+    private void addToken(String token, String label, long createdMillis) {
+        var put = new AccessCommand.PutToken(
+                Tokens.credential(token), "operator", new TokenDetails(label, createdMillis, TokenDetails.NEVER));
+        node.write(CommandCodec.encode(new Command.Authenticated(Credential.SERVER, put)), 1_000, _ -> {});
+    }
+
+    @Test
+    void changedFileRevokesItsPreviousTokenButNoneThatAUserCreated() throws Exception {
+        node.becomeLeader();
+        OperatorToken token = token(file(GIVEN, StandardCharsets.UTF_8), true);
+        OperatorToken outdated = token(file(GIVEN, StandardCharsets.UTF_8), true);
+        settle(token);
+        addToken("personal", "", 1);
+        file(NEXT, StandardCharsets.UTF_8);
+        token.reload();
+        settle(token);
+        settle(outdated);
+        assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(NEXT), Tokens.credential("personal"));
+    }
+
+    @Test
+    void leaderWithTheOldFileKeepsTheNewTokenEvenIfItsClockWasAhead() throws Exception {
+        node.becomeLeader();
+        settle(token(null, true));
+        addToken(GIVEN, "--operator-token", Long.MAX_VALUE / 2);
+        OperatorToken outdated = token(file(GIVEN, StandardCharsets.UTF_8), true);
+        OperatorToken current = token(file(NEXT, StandardCharsets.UTF_8), true);
+        current.poll(); // Leadership moves before the second write.
+        settle(outdated);
+        assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(GIVEN), Tokens.credential(NEXT));
+        settle(current);
+        assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(NEXT));
+    }
+
+    @Test
+    void generatedTokenWorksAsTheFileUntilAnotherReplacesIt() throws Exception {
+        node.becomeLeader();
+        settle(token(null, true));
+        settle(token(saved(), true));
+        assertThat(userOfSavedToken()).isEqualTo("operator");
+        settle(token(file(NEXT, StandardCharsets.UTF_8), true));
+        assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(NEXT));
     }
 
     @Test

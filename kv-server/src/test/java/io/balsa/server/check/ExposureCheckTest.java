@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.balsa.port.admission.ProtectedMode;
 import io.balsa.server.options.ServerOptions;
 import java.net.InetSocketAddress;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,8 @@ final class ExposureCheckTest {
         OPEN + "--http 10.0.0.1:8081, 1",
         OPEN + "--http 10.0.0.1:8081 --etcd-port 2379, 2",
         "--http 0.0.0.0:8081 --raft 0.0.0.0:9081, 1",
+        "--http 0.0.0.0:8081 --raft 0.0.0.0:9081 --operator-token t, 0",
+        "--http 0.0.0.0:8081 --raft 0.0.0.0:9081 --operator-token t --tls-optional, 1",
         OPEN + "--http 0.0.0.0:8081 --raft 0.0.0.0:9081, 2",
         OPEN + "--http 10.0.0.1:8081 --raft 10.0.0.1:9081 " + TLS + ", 2",
         OPEN + "--http 10.0.0.1:8081 --raft 10.0.0.1:9081 " + TLS + "--tls-ca a, 1",
@@ -68,7 +71,52 @@ final class ExposureCheckTest {
             String arguments, String client, String host, ProtectedMode.@Nullable Rejection expected) {
         ProtectedMode mode = check(arguments).protectedMode(() -> false, () -> true);
         boolean isAdmitted = mode.admits(new InetSocketAddress(client, 1), new InetSocketAddress("10.0.0.1", 8081));
-        assertThat(mode.check(isAdmitted, host)).isEqualTo(expected);
+        assertThat(mode.check(isAdmitted, host, _ -> false)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', 127.0.0.1:8081, FORWARDED",
+        "'', localhost, FORWARDED",
+        "'', , FORWARDED",
+        "--advertise-http http://a.test, a.test, FORWARDED",
+        "--allowed-hosts a.test, 127.0.0.1:8081, FORWARDED",
+        "--allowed-hosts a.test, b.test, FOREIGN_HOST",
+        "--allowed-hosts a.test, A.test:443,",
+        "--allowed-hosts a.test, ,",
+        "--allowed-hosts 127.0.0.1, 127.0.0.1:8081,",
+        OPEN + ", a.test,",
+        OPEN + "--allowed-hosts a.test, 127.0.0.1,"
+    })
+    void forwardedRequestIsServedOnlyForAnAllowedHost(
+            String arguments, @Nullable String host, ProtectedMode.@Nullable Rejection expected) {
+        assertThat(check(arguments).protectedMode(() -> false, () -> true).check(true, host, _ -> true))
+                .isEqualTo(expected);
+        assertThat(check(arguments).protectedMode(() -> true, () -> true).check(true, host, _ -> true))
+                .isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--auth,",
+        "--raft [::1]:9081 --operator-token t --tls-optional,",
+        "--raft 0.0.0.0:9081, ERROR",
+        "--raft a.test:9081 --join, ERROR",
+        "--raft 10.0.0.1:9081 --auth, ERROR",
+        OPEN + "--raft 10.0.0.1:9081 --auth, ERROR",
+        TLS + "--raft 10.0.0.1:9081 --auth, ERROR",
+        TLS + "--raft 10.0.0.1:9081 --auth --tls-optional, ERROR",
+        OPEN + "--raft 10.0.0.1:9081,",
+        "--raft 10.0.0.1:9081 --operator-token t,",
+        TLS + "--raft 10.0.0.1:9081 --tls-ca a,",
+        "--raft 10.0.0.1:9081 --auth --operator-token t --tls-optional, WARNING"
+    })
+    void raftPortBeyondLoopbackNeedsACredentialUnlessTheClusterIsOpen(
+            String arguments, StartupReport.@Nullable Severity expected) {
+        StartupReport report = new StartupReport();
+        check(arguments).checkRaftPort(report);
+        assertThat(report.items().stream().map(StartupReport.Item::severity))
+                .containsExactlyElementsOf(Stream.ofNullable(expected).toList());
     }
 
     @ParameterizedTest

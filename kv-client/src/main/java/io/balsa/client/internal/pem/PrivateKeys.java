@@ -1,5 +1,11 @@
 package io.balsa.client.internal.pem;
 
+import static io.balsa.client.internal.pem.Der.INTEGER;
+import static io.balsa.client.internal.pem.Der.OCTET_STRING;
+import static io.balsa.client.internal.pem.Der.SEQUENCE;
+import static io.balsa.client.internal.pem.Der.concat;
+import static io.balsa.client.internal.pem.Der.element;
+
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -21,9 +27,6 @@ import java.util.List;
 final class PrivateKeys {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS", "DSA");
 
-    private static final int INTEGER = 0x02;
-    private static final int OCTET_STRING = 0x04;
-    private static final int SEQUENCE = 0x30;
     private static final int FIRST_OPTION = 0xa0;
 
     /** rsaEncryption, 1.2.840.113549.1.1.1, and NULL for its parameters. */
@@ -77,8 +80,7 @@ final class PrivateKeys {
 
     private static byte[] envelope(byte[] algorithm, byte[] key) {
         return element(
-                SEQUENCE,
-                concat(element(INTEGER, new byte[1]), element(SEQUENCE, algorithm), element(OCTET_STRING, key)));
+                SEQUENCE, element(INTEGER, new byte[1]), element(SEQUENCE, algorithm), element(OCTET_STRING, key));
     }
 
     /** Extracts the curve from a SEC 1 key: {@code SEQUENCE { INTEGER 1, OCTET STRING, [0] { curve }, … }}. */
@@ -109,30 +111,5 @@ final class PrivateKeys {
             throw new BufferUnderflowException();
         }
         return length;
-    }
-
-    private static byte[] element(int tag, byte[] content) {
-        int length = content.length;
-        byte[] head;
-        if (length < 0x80) {
-            head = new byte[] {(byte) tag, (byte) length};
-        } else if (length < 0x100) {
-            head = new byte[] {(byte) tag, (byte) 0x81, (byte) length};
-        } else {
-            head = new byte[] {(byte) tag, (byte) 0x82, (byte) (length >> 8), (byte) length};
-        }
-        return concat(head, content);
-    }
-
-    private static byte[] concat(byte[]... parts) {
-        int length = 0;
-        for (byte[] part : parts) {
-            length += part.length;
-        }
-        ByteBuffer all = ByteBuffer.allocate(length);
-        for (byte[] part : parts) {
-            all.put(part);
-        }
-        return all.array();
     }
 }

@@ -218,6 +218,9 @@ final class SettingsTableTest {
         List<String> changed = new ArrayList<>(base);
         changed.removeIf(option -> option.startsWith(setting + "="));
         changed.add(setting + "=" + sample(setting, node));
+        if (setting.equals("--operator-token")) {
+            changed.add("--tls-optional"); // The other members lack the token.
+        }
         String[] options = changed.toArray(String[]::new);
         LocalNode.Run check = node.check(options);
         String cell = setting + " on " + state + ": " + check.output();
@@ -268,6 +271,7 @@ final class SettingsTableTest {
                 "--quota-mb=1",
                 "--auth",
                 "--operator-token=" + file("operator-token"),
+                "--tls-optional",
                 "--audit-log=" + audit,
                 "--join=" + needsJoin(state));
         if (state != State.REMOVED) {

@@ -27,7 +27,7 @@ final class RemoteClientTest {
 
     @BeforeEach
     void protect() {
-        server.api.useProtectedMode(new ProtectedMode((from, to) -> false, null, () -> false, () -> true));
+        server.api.useProtectedMode(new ProtectedMode((from, to) -> false, null, null, () -> false, () -> true));
     }
 
     @AfterEach

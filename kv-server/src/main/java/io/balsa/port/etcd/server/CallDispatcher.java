@@ -107,7 +107,7 @@ final class CallDispatcher {
         http.serve(channel, connection::setProtocol, request -> handle(connection, request), connection::failed);
         TlsPort tls = environment.tls();
         if (tls != null) {
-            tls.accept(channel, APPLICATION_PROTOCOLS, connection::rejectPlaintext);
+            tls.accept(channel, APPLICATION_PROTOCOLS, _ -> connection.rejectPlaintext());
         }
     }
 

@@ -17,6 +17,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpVersion;
 import java.util.HashSet;
 import java.util.List;
@@ -102,10 +103,11 @@ final class ClientConnection {
         return rejected;
     }
 
-    /** Throws {@link RpcException} if protected mode rejects a call with this {@code Host} header. */
-    void checkProtectedMode(@Nullable String host) {
+    /** Throws {@link RpcException} if protected mode rejects a call with these headers. */
+    void checkProtectedMode(MultiMap headers) {
+        String host = headers.get("host");
         ProtectedMode.Rejection rejection =
-                dispatcher.environment.protectedMode().check(isAdmitted, host);
+                dispatcher.environment.protectedMode().check(isAdmitted, host, headers::contains);
         if (rejection != null) {
             rejection.logTo(refusals());
             boolean isTransient = rejection == ProtectedMode.Rejection.NOT_READY;

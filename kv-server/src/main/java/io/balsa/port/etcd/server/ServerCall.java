@@ -128,7 +128,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
      */
     void checkProtectedMode() {
         if (!Methods.isProbe(method)) {
-            connection.checkProtectedMode(request.getHeader("host"));
+            connection.checkProtectedMode(request.headers());
         }
     }
 

@@ -115,7 +115,7 @@ final class Dispatcher {
         TlsPort tls = server.tls();
         if (tls != null) {
             tls.accept(
-                    last.channel(), () -> last.pipeline().addBefore("connection", "scheme", new WrongScheme.Marker()));
+                    last.channel(), _ -> last.pipeline().addBefore("connection", "scheme", new WrongScheme.Marker()));
         }
         connections.add(connection);
 

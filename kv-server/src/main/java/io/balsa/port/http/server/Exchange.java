@@ -137,7 +137,11 @@ public final class Exchange {
 
     /** Returns why protected mode rejects this client's requests, or null if it serves them. */
     ProtectedMode.@Nullable Rejection rejection() {
-        return dispatcher.server.protectedMode().check(connection.isAdmitted || hasProcessToken, head().host());
+        RequestHead read = head();
+        return dispatcher
+                .server
+                .protectedMode()
+                .check(connection.isAdmitted || hasProcessToken, read.host(), read::has);
     }
 
     /** Returns whether the client has closed its sending side, which usually means that it has left. */

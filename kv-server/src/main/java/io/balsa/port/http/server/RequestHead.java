@@ -151,6 +151,10 @@ public final class RequestHead {
         return headers.get(HttpHeaderNames.HOST);
     }
 
+    boolean has(CharSequence name) {
+        return headers.contains(name);
+    }
+
     @Nullable
     String origin() {
         return last(HttpHeaderNames.ORIGIN);

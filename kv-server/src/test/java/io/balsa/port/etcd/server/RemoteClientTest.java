@@ -23,7 +23,7 @@ final class RemoteClientTest {
     @Test
     void callsAndOpenStreamsFailOnceAuthenticationIsOff(@TempDir Path directory) throws Exception {
         AtomicBoolean authenticates = new AtomicBoolean(true);
-        ProtectedMode mode = new ProtectedMode((from, to) -> false, null, authenticates::get, () -> true);
+        ProtectedMode mode = new ProtectedMode((from, to) -> false, null, null, authenticates::get, () -> true);
         Vertx vertx = Vertx.vertx();
         try (EchoServer server = new EchoServer(vertx, directory, ClientLimits.DEFAULT, 60_000, mode);
                 EtcdClient client = EtcdClient.connect(server.port);
