@@ -13,6 +13,7 @@ x-server: &server
   stop_grace_period: 30s
 
 x-settings: &settings
+  BALSA_SERVER_RAFT: 0.0.0.0:9081
   BALSA_SERVER_PEERS: n1=n1:9081,n2=n2:9081,n3=n3:9081
   # Every program on this machine has full access. Do not publish the ports on another address.
   BALSA_SERVER_ALLOW_UNAUTHENTICATED: "yes"

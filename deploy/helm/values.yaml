@@ -44,20 +44,20 @@ heap: ""
 javaOptions: ""
 
 tls:
-  # Name of a Secret with the keys tls.crt, tls.key and ca.crt. If empty, TLS is disabled.
+  # Name of a Secret with the keys tls.crt, tls.key and ca.crt. If empty, clients connect without TLS.
   # The certificate must be valid for *.NAME-servers.NAMESPACE.svc and NAME.NAMESPACE.svc.
   secretName: ""
 
 # One of these two is required.
 auth:
-  # Name of a Secret with the operator token in the key `token`. Enables authentication.
+  # Name of a Secret with the operator token in the key `token`. Enables authentication, also between the servers.
   secretName: ""
   # While authentication is off, gives full access to every client that can reach the servers.
   allowUnauthenticated: false
 
-# Use `required` in production: it needs a node for each server. `preferred` lets servers share a node if none is free, as during
-# a drain, and Balsa then reports the risk. `none` is for a deliberate single-node install, and turns that report off.
-separateNodes: preferred
+# `required` needs a node for each server, and leaves a pod pending otherwise. `none` is for a test cluster on a single node.
+# `preferred` lets servers share a node if none is free, as during a drain, and Balsa then reports the risk.
+separateNodes: required
 # Spreads the servers evenly over zones: `preferred` if possible; `required` leaves a pod pending otherwise.
 # A cluster needs three zones to survive the loss of any one.
 separateZones: preferred
@@ -108,7 +108,7 @@ backup:
   reader: false
 
 # Admits only this release's servers to the Raft port. Requires a network plugin that enforces NetworkPolicy.
-# Without TLS, nothing else protects that port, which gives access to all data without a token.
+# With neither auth.secretName nor tls.secretName, nothing else protects that port.
 networkPolicy: true
 
 # Creates a ServiceMonitor for the Prometheus Operator.

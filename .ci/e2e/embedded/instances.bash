@@ -38,8 +38,10 @@ isolate() { ip link set "port$1" type bridge_slave isolated "$2"; }
 # start INSTANCE: neighbours use different JDKs, and each restart switches to the next one.
 start() {
   local i=$1 jar=$jar open=(--balsa.embedded.settings.allow-unauthenticated=true)
-  # The last release has no protected mode.
-  [[ $i != 1 || -z ${N1_JAR:-} ]] || jar=$N1_JAR open=()
+  # The nodes authenticate each other with the token, which the last release cannot.
+  [[ -e $work/operator.token ]] || (umask 077 && cat /proc/sys/kernel/random/uuid >"$work/operator.token")
+  [[ -n ${N1_JAR:-} ]] || open+=(--balsa.embedded.settings.operator-token="$work/operator.token")
+  [[ $i != 1 || -z ${N1_JAR:-} ]] || jar=$N1_JAR
   local java=${javas[(i + starts[i]++) % ${#javas[@]}]}
   nsenter --net --target "${namespaces[i]}" "$java" -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -jar "$jar" \
     --instance="$i" \

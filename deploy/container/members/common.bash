@@ -11,6 +11,7 @@ VOLUME=/var/lib/balsa
 # Marks on the volume: the data is of a server that was removed; and, once it is deleted, what comes in its place joins a cluster.
 LEFT=$VOLUME/left
 JOINS=$VOLUME/joins
+export BALSA_SERVER_RAFT=${BALSA_SERVER_RAFT:-0.0.0.0:9081}
 RAFT_PORT=${BALSA_SERVER_RAFT##*:}
 HTTP_PORT=${BALSA_SERVER_HTTP##*:}
 SCHEME=http

@@ -24,7 +24,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param etcdPort Port for etcd clients, on the host of the HTTP address. Closed by default.
  * @param raft Host and port to listen on for other nodes. Defaults to this node's entry in the peers.
  * @param advertiseRaft Host and port at which other nodes reach this node.
- * @param operatorTokenFile File that contains the operator's token. Setting it enables authentication.
+ * @param operatorTokenFile File that contains the operator's token. Setting it enables authentication, also between the nodes.
  * @param memoryMib Memory budget in MiB for requests, responses and watch history. Defaults to 64.
  * @param tls TLS settings of the node.
  * @param electionTimeout Range of the Raft election timeout.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * settings as a standalone server.
  *
  * <pre>{@code
- * try (BalsaNode node = BalsaNode.builder().id("a").dataDir(dir).peers(peers).start()) {
+ * try (BalsaNode node = BalsaNode.builder().id("a").dataDir(dir).peers(peers).authentication(token).start()) {
  *     LeaderElection election = node.client().elect("scheduler", node.id(), held -> runJobs(held));
  *     ...
  * }

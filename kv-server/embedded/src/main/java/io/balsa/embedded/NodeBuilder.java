@@ -158,9 +158,10 @@ public final class NodeBuilder {
     }
 
     /**
-     * Enables authentication. The node's client uses the operator token, unless {@link #client} sets another one.
+     * Enables authentication, also between the nodes. Without it or {@link #tls}, a node does not start if its Raft
+     * address is beyond loopback. The node's client uses the operator token, unless {@link #client} sets another one.
      *
-     * @param operatorTokenFile a file with the same token of at least 32 characters on every node
+     * @param operatorTokenFile a file with the same random token of at least 32 characters on every node
      * @return this builder
      */
     public NodeBuilder authentication(Path operatorTokenFile) {
