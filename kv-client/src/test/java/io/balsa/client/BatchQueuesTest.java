@@ -27,7 +27,7 @@ final class BatchQueuesTest {
 
     @Test
     void fencedAndLeasedPutsAppendsAndSmallTransactionsShareABatch() {
-        var unused = calls.put("first");
+        var unused = calls.put("first", CallOption.lease(7));
         Sent first = calls.next("/v1/kv/first");
         List<CompletableFuture<?>> waiting = List.of(
                 client.putAsync("a", "v", CallOption.fence("job", 5), CallOption.ttl(TTL), CallOption.exactlyOnce()),
@@ -41,6 +41,19 @@ final class BatchQueuesTest {
         assertThat(calls.next("/v1/batch").body).contains("job=5", "15s", "append", "queue/", "\"incr\"");
         assertThat(calls.rest()).isEmpty();
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void bulkWritesOfAnyKindDelayNoSmallFencedPut() {
+        for (int i = 0; i < 100; i++) {
+            var unused = client.putAsync("bulk", new byte[100_000], CallOption.exactlyOnce());
+            unused = client.putAsync("bulk", new byte[100_000], CallOption.fence("job", 5), CallOption.exactlyOnce());
+        }
+        assertThat(calls.rest()).hasSize(8);
+
+        var unused = client.putAsync("checkpoint", "1", CallOption.fence("job", 5));
+
+        calls.next("/v1/kv/checkpoint");
     }
 
     @Test
@@ -123,7 +136,7 @@ final class BatchQueuesTest {
 
             var unusedToo =
                     ClientInternals.client(slow.parts).commitAsync(Txn.when().then(Txn.increment("n", 1)));
-            slow.next("/v1/batch");
+            slow.next("/v1/txn");
             unused = slow.put("fourth", CallOption.exactlyOnce());
             assertThat(slow.rest()).isEmpty();
             slow.calls.rejectNew();

@@ -62,9 +62,6 @@ public final class BatchLane {
     /** Like {@link #RENEWALS_MAX}, for releases, which may also have an idempotency key. */
     private static final int RELEASES_MAX = 64;
 
-    /** The size up to which a request does not compete with the next for the link. */
-    private static final int SMALL_BYTES_MAX = 16 << 10;
-
     private static final int RENEWAL_REQUESTS_MAX = 32;
 
     /** After this time, an unanswered request about leases or locks no longer holds back others, whose TTL may be short. */
@@ -237,15 +234,9 @@ public final class BatchLane {
             return requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
         boolean isFull = waiting.size() >= operationsMax() || waitingBytes >= BYTES_MAX;
-        int requestsMax = isFull ? REQUESTS_MAX : isSlowWithFewCallers && mayOverlap() ? FEW_CALLERS_MAX : 1;
+        boolean mayOverlap = isSlowWithFewCallers && queue != BatchEntry.Queue.WRITES;
+        int requestsMax = isFull ? REQUESTS_MAX : mayOverlap ? FEW_CALLERS_MAX : 1;
         return requests < requestsMax && sessionsInUse() < SESSIONS_MAX;
-    }
-
-    // Guarded by this. The newest operation decides, because it takes all earlier ones with it.
-    private boolean mayOverlap() {
-        BatchedExchange newest = waiting.peekLast();
-        return (newest != null && !newest.batchEntry.isPlainWrite())
-                || slots.stream().noneMatch(Slot::hasPlainWrite);
     }
 
     /** Learns from a response how slow the link is, and how many callers there are. */
@@ -309,7 +300,7 @@ public final class BatchLane {
             default -> REQUEST_MAX;
         };
         BatchEntry first = operations.getFirst().batchEntry;
-        boolean isSmall = (long) first.bytesMax() * operations.size() <= SMALL_BYTES_MAX;
+        boolean isSmall = (long) first.bytesMax() * operations.size() <= BatchEntry.SMALL_BYTES_MAX;
         return queue.writes() && isSmall ? TimeLimit.min(time, first.timeout().dividedBy(8)) : time;
     }
 
@@ -329,10 +320,6 @@ public final class BatchLane {
 
         Slot(List<BatchedExchange> operations) {
             this.operations = operations;
-        }
-
-        boolean hasPlainWrite() {
-            return operations.stream().anyMatch(operation -> operation.batchEntry.isPlainWrite());
         }
 
         synchronized void releaseAfter(Duration time) {

@@ -113,7 +113,10 @@ public record CallOptions(
         return fenced;
     }
 
-    /** Returns an operation with these options as a batch entry. {@code key} must be UTF-8. */
+    /**
+     * Returns an operation with these options as a batch entry. {@code key} must be UTF-8. For {@code Queue.WRITES}, the
+     * operation and its options select one of the queues for writes.
+     */
     public BatchEntry batchEntry(
             BatchEntry.Queue queue,
             BatchEntry.Op op,
@@ -122,7 +125,7 @@ public record CallOptions(
             Precondition condition,
             @Nullable Lifetime named) {
         return new BatchEntry(
-                queue,
+                queue == BatchEntry.Queue.WRITES ? BatchEntry.Queue.ofWrite(op, fence, named, value) : queue,
                 op,
                 key,
                 value,

@@ -32,7 +32,11 @@ public record BatchEntry(
      * and has one consistency level and one server.
      */
     public enum Queue {
+        /** Puts and deletes without a fencing token, a TTL or a lease. */
         WRITES(Consistency.LINEARIZABLE),
+        /** The other small writes, such as a leader's checkpoint, which bulk writes must not delay. */
+        COORDINATION(Consistency.LINEARIZABLE),
+        LARGE_COORDINATION(Consistency.LINEARIZABLE),
         /** The requests for locks, leases and permits, which a large value must not delay. */
         ACQUISITIONS(Consistency.LINEARIZABLE),
         RELEASES(Consistency.LINEARIZABLE),
@@ -57,7 +61,19 @@ public record BatchEntry(
 
         /** Returns whether the operations change the store in a way that a repetition could not. */
         public boolean writes() {
-            return this == WRITES || this == ACQUISITIONS || this == RELEASES;
+            return switch (this) {
+                case WRITES, COORDINATION, LARGE_COORDINATION, ACQUISITIONS, RELEASES -> true;
+                case RENEWALS, READS, LEASE_READS, STALE_READS -> false;
+            };
+        }
+
+        /** Returns the queue of a write of keys. */
+        public static Queue ofWrite(
+                Op op, @Nullable Fence fence, @Nullable Lifetime lifetime, byte @Nullable [] value) {
+            if ((op == Op.PUT || op == Op.DELETE) && fence == null && lifetime == null) {
+                return WRITES;
+            }
+            return value == null || value.length <= SMALL_BYTES_MAX ? COORDINATION : LARGE_COORDINATION;
         }
     }
 
@@ -84,6 +100,9 @@ public record BatchEntry(
         }
     }
 
+    /** The size up to which a request does not compete with the next for the link. */
+    public static final int SMALL_BYTES_MAX = 16 << 10;
+
     /** An upper bound on the bytes of an entry's field names, numbers and punctuation. */
     private static final int FRAME_BYTES_MAX = 200;
 
@@ -103,11 +122,6 @@ public record BatchEntry(
 
     BatchEntry with(Supplier<WriteId> id) {
         return new BatchEntry(queue, op, key, value, condition, lifetime, fence, null, id, timeout);
-    }
-
-    /** Returns whether this is a put or a delete without a fencing token, a TTL or a lease. */
-    public boolean isPlainWrite() {
-        return (op == Op.PUT || op == Op.DELETE) && fence == null && lifetime == null;
     }
 
     public boolean isRepeatable() {
