@@ -65,6 +65,22 @@ final class LeaderElectionTest {
     }
 
     @Test
+    void everyTermInheritsTheContextOfTheThreadThatCalledElect() throws Exception {
+        InheritableThreadLocal<String> tenant = new InheritableThreadLocal<>();
+        for (String name : List.of("red", "green")) {
+            events.clear();
+            tenant.set(name);
+            try (LeaderElection _ = lock.elect(_ -> {
+                events.add(String.valueOf(tenant.get()));
+                tenant.set("changed by the task");
+            })) {
+                tenant.remove();
+                assertThat(List.of(next(), next())).containsOnly(name);
+            }
+        }
+    }
+
+    @Test
     void closingAnElectionHandsOverLeadershipAfterTheLeaderTaskEnds() throws Exception {
         LeaderElection first = elect("first");
         assertThat(next()).isEqualTo("first leads");

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes part in an application's election, which has nothing to do with Raft's: it acquires the lock, runs the leader's
- * task, releases the lock, and starts again. Only a term has a thread. It implements {@code LeaderElection}. Thread-safe.
+ * task, releases the lock, and starts again. Only a term has a running thread. It implements {@code LeaderElection}. Thread-safe.
  *
  * <p>Every event calls {@link #advance}, which derives the next action from the fields. The {@link Supervisor} calls it
  * too if an internal error has dropped an event.
@@ -67,6 +67,11 @@ public final class Campaign extends Supervisor.Task {
     private @Nullable CompletableFuture<Held> acquisition;
     /** The thread of the current term, or null between terms. */
     private @Nullable Thread thread;
+    /**
+     * The unstarted thread of the next term. A thread inherits its {@link InheritableThreadLocal}s when it is created, so
+     * the caller of the constructor creates the first, and each term's thread the next, before its task can change them.
+     */
+    private Thread nextThread;
     /** The lock while {@link #thread} runs {@link Leadership#lead} and may be interrupted, otherwise null. */
     private @Nullable HeldLock held;
     /** The earliest time to join the queue, on the clock of the leases. */
@@ -89,6 +94,7 @@ public final class Campaign extends Supervisor.Task {
                 parts.outageWarnings(),
                 text -> leases.runCallback(
                         () -> log(Level.WARNING, "cannot join the election; retrying: " + text, null)));
+        this.nextThread = newTermThread();
         this.isHealthy = check == null;
         this.rejoinAtNanos = leases.nowNanos();
         this.monitor = check == null
@@ -168,7 +174,7 @@ public final class Campaign extends Supervisor.Task {
         } else if (joined != null && joined.isCompletedExceptionally()) {
             rejected(joined.handle((_, failure) -> failure).resultNow());
         } else if (joined != null && joined.isDone()) {
-            startTerm((HeldLock) joined.resultNow());
+            startTerm();
         }
     }
 
@@ -204,14 +210,24 @@ public final class Campaign extends Supervisor.Task {
     }
 
     // Guarded by this.
-    private void startTerm(HeldLock won) {
+    private void startTerm() {
         try {
-            Thread term = leases.namedThreads("leader", lock.name()).newThread(() -> runTerm(won));
-            term.start();
-            thread = term;
+            nextThread.start();
+            thread = nextThread;
         } catch (RuntimeException | Error noThread) {
             withdraw(); // Another candidate may be able to lead.
             throw noThread;
+        }
+    }
+
+    private Thread newTermThread() {
+        return leases.namedThreads("leader", lock.name()).newThread(this::runTerm);
+    }
+
+    /** Creates the next term's thread, unless this term's thread has done so already. */
+    private synchronized void prepareNextTerm() {
+        if (nextThread == thread) {
+            nextThread = newTermThread();
         }
     }
 
@@ -236,9 +252,10 @@ public final class Campaign extends Supervisor.Task {
     }
 
     /** Runs the task once. Survives any failure, including one in the error handling. */
-    private void runTerm(HeldLock won) {
+    private void runTerm() {
         try {
-            lead(won);
+            prepareNextTerm();
+            lead(wonLock());
         } catch (Throwable failure) {
             pause();
             leases.supervisor().report(failure);
@@ -248,12 +265,18 @@ public final class Campaign extends Supervisor.Task {
         }
     }
 
+    /** Returns the lock of the current term. Nothing withdraws its acquisition while the term has a thread. */
+    private synchronized HeldLock wonLock() {
+        return (HeldLock) Objects.requireNonNull(acquisition).resultNow();
+    }
+
     /** Returns false if that has failed, probably for lack of memory. */
     private boolean endTerm() {
         try {
             synchronized (this) {
                 held = null;
                 withdraw();
+                prepareNextTerm();
             }
             if (isClosed()) {
                 log.flush();
