@@ -85,6 +85,20 @@ final class ClusterUuidTest {
     }
 
     @Test
+    void grownServerThatListsOnlyItselfRestarts() throws Exception {
+        start(n1, LocalNode.peers(n1));
+        start(n2, "--join");
+        n1.balsa("member", "add", "n2=" + n2.raft);
+        n1.awaitVoters(2);
+        n1.stop();
+
+        assertThat(n1.start(LocalNode.peers(n1))).contains("Replace --peers with --join");
+
+        n1.awaitReady();
+        n1.balsa("put", "k", "v");
+    }
+
+    @Test
     void accidentalClusterStopsAndSaysWhatToDo() throws Exception {
         foundPair();
         wipe(n1);

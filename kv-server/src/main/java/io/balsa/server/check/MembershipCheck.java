@@ -49,12 +49,18 @@ final class MembershipCheck {
         } else if (!otherPeers.isEmpty()) {
             checkPeers();
         } else if (members.size() > 1) {
-            report.error(
-                    "join-missing",
-                    "--join",
-                    "is not set, and --peers lists no other server, although the members are " + members
-                            + ". If it lost its data directory, " + self + " would form a second cluster",
-                    "Set --join, without --peers.");
+            checkGrownFounder();
+        }
+    }
+
+    /** A server that lists only itself may add voters, so it must be able to restart afterwards. */
+    private void checkGrownFounder() {
+        String problem = "is not set, and --peers lists no other server, although the members are " + members
+                + ". If it lost its data directory, " + self + " would form a second cluster";
+        if (config.cluster().isImplicit()) {
+            report.error("join-missing", "--join", problem, "Set --join.");
+        } else {
+            report.warning("join-missing", "--join", problem, "Replace --peers with --join.");
         }
     }
 
