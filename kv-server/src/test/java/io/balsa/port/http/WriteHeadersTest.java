@@ -69,6 +69,8 @@ final class WriteHeadersTest {
     void harmlessHeadersAreAccepted() {
         String[] harmless = {
             "Content-Encoding", "identity",
+            "Content-Encoding", "UTF8",
+            "Content-Encoding", "ISO-8859-1",
             "Accept-Encoding", "gzip",
             "If-Modified-Since", DATE,
             "X-HTTP-Method-Override", "PUT"

@@ -5,9 +5,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import java.nio.charset.Charset;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +32,6 @@ public final class RequestHead {
                     "X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override")
             .map(Headers::of)
             .toList();
-
-    /** Values of {@code Content-Encoding} that leave the body as it is. Some programs send their character set there. */
-    private static final Set<String> NO_CODING = Set.of("", "identity", "utf-8");
 
     private final HttpHeaders headers;
     private final boolean isHttp10;
@@ -199,7 +195,7 @@ public final class RequestHead {
             }
         }
         for (String coding : all(HttpHeaderNames.CONTENT_ENCODING)) {
-            if (!NO_CODING.contains(coding.toLowerCase(Locale.ROOT))) {
+            if (!leavesBodyAsItIs(coding)) {
                 return "Content-Encoding is not supported: send the body uncompressed,"
                         + " or omit the header to store the compressed bytes";
             }
@@ -207,6 +203,11 @@ public final class RequestHead {
         return headers.contains(IF_UNMODIFIED_SINCE)
                 ? "If-Unmodified-Since is not supported: send If-Match with the key's ETag"
                 : null;
+    }
+
+    /** Some programs send their character set as {@code Content-Encoding}. */
+    private static boolean leavesBodyAsItIs(String coding) {
+        return coding.isEmpty() || coding.equalsIgnoreCase("identity") || Charset.forName(coding, null) != null;
     }
 
     /** Returns whether {@code X-HTTP-Method-Override} or a similar header names a different method. */
