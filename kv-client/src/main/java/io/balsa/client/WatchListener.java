@@ -68,12 +68,13 @@ public interface WatchListener {
     default void disconnected(String reason) {}
 
     /**
-     * Called when the watch stops because access is denied, because it needs previous values and history is off, or
-     * because it has {@linkplain #reset missed changes}. No further calls follow. The default implementation logs a
-     * warning, and passes missed changes to the thread's {@link Thread.UncaughtExceptionHandler} too.
+     * Called when the watch stops because access is denied, because it is invalid or past a limit, because it needs
+     * previous values and history is off, or because it has {@linkplain #reset missed changes}. No further calls
+     * follow. The default implementation logs a warning, and
+     * passes missed changes to the thread's {@link Thread.UncaughtExceptionHandler} too.
      *
-     * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}, or an exception with the code
-     *     {@code history_off} or {@code changes_missed}
+     * @param reason an {@link UnauthenticatedException} or {@link ForbiddenException}, or an exception with a code such
+     *     as {@code bad_request}, {@code history_off} or {@code changes_missed}
      * @see Watch#failed
      */
     default void refused(NotAppliedException reason) {

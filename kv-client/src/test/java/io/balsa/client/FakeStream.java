@@ -39,7 +39,7 @@ public final class FakeStream implements AutoCloseable {
         }
 
         /** Sends text immediately, as a separate chunk. */
-        EventWriter raw(String text) throws IOException {
+        public EventWriter raw(String text) throws IOException {
             body.write(text.getBytes(StandardCharsets.UTF_8));
             body.flush();
             return this;

@@ -18,6 +18,11 @@ public final class LineSplitter {
         void read(byte[] line) throws IOException;
     }
 
+    /** Returns whether the last chunk has ended within a line. */
+    public boolean isWithinLine() {
+        return begun.size() > 0;
+    }
+
     /** Passes each non-empty line that ends in this chunk to {@code reader}, and buffers the rest. */
     public void add(byte[] part, Reader reader) throws IOException {
         int from = 0;

@@ -89,6 +89,14 @@ public record Problem(
         return code.equals(UNAUTHENTICATED) || code.equals(FORBIDDEN);
     }
 
+    /** Returns whether the code rejects a request as malformed or past a limit, by a server or a proxy. */
+    public static boolean isInvalid(String code) {
+        return switch (code) {
+            case "bad_request", "too_large", "uri_too_long", "http_414", "http_431" -> true;
+            default -> false;
+        };
+    }
+
     private static Problem nothing() {
         return new Problem("", "", false, false, null, -1, -1, 0, -1);
     }

@@ -55,6 +55,7 @@ public final class NetChanges implements WatchListener {
     private long loadedAhead = -1;
 
     private long loadedBytes;
+    private boolean hasListingBegun;
     private long loadingSinceNanos;
 
     // While reloading.
@@ -105,6 +106,14 @@ public final class NetChanges implements WatchListener {
         return state == State.LOADING;
     }
 
+    /** Starts the time limit of the loading. One value can take longer than that, so a part of it counts. */
+    void listingArrives() {
+        if (!hasListingBegun) {
+            hasListingBegun = true;
+            loadingSinceNanos = nanoTime.getAsLong();
+        }
+    }
+
     /** Returns the request with which the watch must start again, or null if its connection continues. */
     @Nullable
     WatchRequest nextRequest() {
@@ -112,7 +121,7 @@ public final class NetChanges implements WatchListener {
             state = State.FOLLOWING;
             return what.initial();
         }
-        if (state == State.LOADING && loadedBytes > 0 && isLoadingTooLong()) {
+        if (state == State.LOADING && hasListingBegun && isLoadingTooLong()) {
             stopTracking("its keys took too long to load, or exceeded " + (LOADED_BYTES_MAX >> 20) + " MiB");
             return what;
         }
@@ -157,9 +166,7 @@ public final class NetChanges implements WatchListener {
     }
 
     private void load(List<Change> part) {
-        if (loadedBytes == 0) {
-            loadingSinceNanos = nanoTime.getAsLong();
-        }
+        listingArrives();
         part.forEach(known::apply);
         loadedBytes += part.stream().mapToLong(NetChanges::bytes).sum();
     }
@@ -235,6 +242,10 @@ public final class NetChanges implements WatchListener {
             case LOADING -> known = new KnownKeys();
             case REWINDING -> {}
             case FOLLOWING, RELOADING -> {
+                if (loadedAhead == Long.MAX_VALUE) {
+                    throw missed("this cluster has not reached revision " + what.first()
+                            + ", which must therefore be from another one");
+                }
                 if (loadedAhead >= 0) {
                     throw missed("the keys at its starting revision are unknown");
                 }

@@ -3,6 +3,7 @@ package io.balsa.client.internal.watch;
 import io.balsa.client.ForbiddenException;
 import io.balsa.client.Key;
 import io.balsa.client.NotAppliedException;
+import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.Supervisor;
@@ -181,7 +182,8 @@ public final class SharedWatches extends Supervisor.Task {
     /** Halves a stream that lacks a permission until the topics that lack it are alone. */
     synchronized void denied(SharedStream stream, NotAppliedException reason) {
         List<Subscription.Topic> used = stream.usedTopics();
-        if (reason instanceof ForbiddenException && stream.topics.size() > 1 && !used.isEmpty()) {
+        boolean mayConcernSome = reason instanceof ForbiddenException || Problem.isInvalid(reason.code());
+        if (mayConcernSome && stream.topics.size() > 1 && !used.isEmpty()) {
             open(used.subList(used.size() / 2, used.size()));
             if (used.size() > 1) {
                 open(used.subList(0, used.size() / 2));

@@ -276,6 +276,9 @@ public final class WatchSession implements Watch {
             if (part.status() == 200) {
                 cluster.responded();
                 lines.add(part.bytes(), this::event);
+                if (netChanges != null && lines.isWithinLine()) {
+                    netChanges.listingArrives();
+                }
                 long before = watches.timer.nanoTime();
                 cursor.deliverListing();
                 lastEventAtNanos += watches.timer.nanoTime() - before; // A slow listener is not the server's fault.
@@ -388,16 +391,19 @@ public final class WatchSession implements Watch {
             watches.endpoints.setLeader(elsewhere.leader());
             throw new IOException("redirected to " + elsewhere.leader());
         }
+        String code =
+                outcome instanceof Outcome.Refused own && !own.problem().code().isEmpty()
+                        ? own.problem().code()
+                        : "http_" + part.status();
         if (outcome instanceof Outcome.Refused refused
-                && (Problem.isDenial(refused.problem().code())
-                        || refused.problem().code().equals(Problem.HISTORY_OFF))) {
+                && (Problem.isDenial(code) || Problem.isInvalid(code) || code.equals(Problem.HISTORY_OFF))) {
             Attempts attempts = new Attempts();
             if (currentEndpoint != null) {
                 attempts.add(currentEndpoint, refused.text());
             }
             Operation<?> watch = Operation.read(toString(), RequestTarget.path(""), unused -> "");
             throw new CallFailure(watches.exceptions, watch, attempts.list(), false)
-                    .refusal(refused.problem().code(), refused, watches.credentials);
+                    .refusal(code, refused, watches.credentials);
         }
         throw new IOException(Outcome.text(reply));
     }

@@ -27,7 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -178,8 +180,34 @@ final class NetChangesTest {
                 .progress(10)
                 .hang());
 
-        assertThat(client(server).watch(ALL.from(99), plain).failed().get().code())
+        assertThat(client(server).watch(ALL.from(99), plain).failed().get())
+                .hasMessageContaining("has not reached revision 99")
+                .extracting(failure -> ((NotAppliedException) failure).code())
                 .isEqualTo("changes_missed");
+    }
+
+    @Test
+    @Tag("extended")
+    void firstValueThatTakesLongerThanTheDeadlineDoesNotPreventTheStart() throws Exception {
+        FakeStream server = server((target, out) -> {
+            if (!target.contains("initial")) {
+                out.progress(10).put(11, "a").hang();
+            }
+            out.raw("{\"type\":\"put\",\"value\":\"");
+            while (true) {
+                out.raw("x");
+                LockSupport.parkNanos(Duration.ofMillis(20).toNanos()); // A slow link.
+            }
+        });
+        BalsaClient client = BalsaClient.builder()
+                .endpoints(server.url())
+                .deadline(Duration.ofSeconds(8))
+                .build();
+        opened.addFirst(client);
+
+        client.watch(ALL, plain);
+
+        heard.expect("progress 10", "11 +a");
     }
 
     @Test
