@@ -55,14 +55,14 @@ final class CommandScenario {
     }
 
     private void onWindows() throws Exception {
-        expect(0, "holds job", "lock", "job", TIMEOUT, "--", "cmd", "/c", "echo holds %BALSA_LOCK%");
+        expect(125, "neither Linux nor macOS", "lock", "job", TIMEOUT, "--", "cmd", "/c", "echo holds %BALSA_LOCK%");
         expect(0, "", "role", "set", "audited", "--grant=read:a", TIMEOUT);
         Path audit = work.resolve("data/audit.log");
         Scenario.check(
                 "the audit log is written", Scenario.await(() -> audit.toFile().length() > 0), "nothing");
         expect(0, "", "backup", "backup", TIMEOUT);
         server.destroyForcibly().waitFor();
-        expect(2, "--check does not work on Windows", "elect", "job", "--check=true", "--", "cmd");
+        expect(125, "neither Linux nor macOS", "elect", "job", "--check=true", "--", "cmd");
         expect(2, "--hook does not work on Windows", "verify", "--hook=true");
         expect(4, "shrink does not work on Windows", "shrink", "--data-dir=data");
         expect(

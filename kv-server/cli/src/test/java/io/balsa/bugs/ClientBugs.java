@@ -70,19 +70,16 @@ final class ClientBugs {
                                 COMMAND_TEST + "commandThatIgnoresSigtermIsKilledWhenTheLockIsLost")
                         .by(
                                 new Bug.Patch(
-                                        "cli/supervisor/PosixJob.java",
+                                        "cli/supervisor/Job.java",
                                         "signalAll(SIGKILL);",
                                         "posix.libc.kill(pid, SIGKILL.intValue());"),
                                 new Bug.Patch(
-                                        "cli/supervisor/PosixJob.java",
+                                        "cli/supervisor/Job.java",
                                         "exitCode.isEmpty() || !seemsEnded || !groups.alive(withDaemons).isEmpty()",
                                         "exitCode.isEmpty()"),
                                 new Bug.Patch(
-                                        "cli/supervisor/PosixJob.java",
-                                        "rearm(graceStart, true);",
-                                        "watchdog.close();"),
-                                new Bug.Patch(
-                                        "cli/supervisor/PosixJob.java", "groups.signal(SIGKILL, withDaemons);", "")),
+                                        "cli/supervisor/Job.java", "rearm(graceStart, true);", "watchdog.close();"),
+                                new Bug.Patch("cli/supervisor/Job.java", "groups.signal(SIGKILL, withDaemons);", "")),
                 tested(
                                 "a command starts after a signal cancelled its wait",
                                 "68",

@@ -1,6 +1,5 @@
 package io.balsa.cli.lock;
 
-import io.balsa.base.platform.Platform;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.client.HealthCheck;
 import java.time.Duration;
@@ -50,9 +49,6 @@ final class CheckOptions {
         }
         if (command != null && command.isBlank()) {
             throw new IllegalArgumentException("--check must not be empty");
-        }
-        if (command != null) {
-            Platform.CURRENT.requireShell("--check");
         }
     }
 

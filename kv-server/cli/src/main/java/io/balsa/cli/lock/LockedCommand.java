@@ -77,8 +77,18 @@ abstract class LockedCommand extends ClusterCommand {
         Platform.CURRENT.requireIntactArguments(command);
         Messages output = new Messages(err());
         messages = output;
+        Supervisor supervisor;
+        try {
+            supervisor = new Supervisor(ttl, this::printError);
+        } catch (IOException unsupported) {
+            try (output) {
+                printError("the command was not started, because balsa could not stop it after losing the lock: "
+                        + unsupported.getMessage());
+            }
+            return ExitCodes.BALSA_FAILED;
+        }
         // The messages are flushed first, because closing the supervisor may kill this process.
-        try (Supervisor supervisor = new Supervisor(ttl, this::printError);
+        try (supervisor;
                 output;
                 OverwriteExit overwriteExit = new OverwriteExit()) {
             overwriteExit.start(files, output, () -> isProgramRunning);

@@ -11,26 +11,36 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The command's environment: the caller's, plus the variables that describe the lock. */
-final class Environment {
+/** The environment of a user's command: the caller's, without the launcher's changes, plus some variables. */
+public final class Environment {
     /**
      * The system property in which a launcher that overrides {@code LC_ALL} saves the caller's value: "=" followed by
      * that value, or empty if the variable was unset.
      */
     private static final String CALLER_LOCALE = "balsa.callerLocale";
 
+    /** The prefix of the variables in which a launcher saves the JVM options that it has filtered for this JVM. */
+    private static final String CALLER_OPTIONS = "BALSA_CALLER_";
+
     /** The changes to the inherited environment. A null value removes the variable. */
     private final Map<String, @Nullable String> changes = new HashMap<>();
 
-    Environment(Map<String, String> added) {
+    public Environment(Map<String, String> added) {
         changes.putAll(added);
         String locale = System.getProperty(CALLER_LOCALE);
         if (locale != null) {
             changes.put("LC_ALL", locale.isEmpty() ? null : locale.substring(1));
         }
+        for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            String options = System.getenv(CALLER_OPTIONS + name);
+            if (options != null) {
+                changes.put(name, options);
+                changes.put(CALLER_OPTIONS + name, null);
+            }
+        }
     }
 
-    void applyTo(Map<String, String> variables) {
+    public void applyTo(Map<String, String> variables) {
         changes.forEach((name, value) -> variables.compute(name, (same, old) -> value));
     }
 

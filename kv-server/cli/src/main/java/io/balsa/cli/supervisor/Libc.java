@@ -31,7 +31,7 @@ final class Libc {
     /** @throws IOException if this JVM cannot call C functions */
     Libc() throws IOException {
         if (ADDRESS.byteSize() != Long.BYTES) {
-            throw new IOException("this is not a 64-bit JVM");
+            throw new IOException("this is not a 64-bit JVM; set JAVA_HOME to one");
         }
         try {
             Linker linker = Linker.nativeLinker();
@@ -40,7 +40,7 @@ final class Libc {
                     FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
                     Linker.Option.captureCallState("errno"));
         } catch (UnsupportedOperationException | IllegalCallerException | LinkageError failed) {
-            throw new IOException("this JVM does not allow native calls", failed);
+            throw new IOException("this JVM does not allow native calls; use a standard 64-bit JVM that does", failed);
         }
         errno = Arena.global().allocate(Linker.Option.captureStateLayout());
     }

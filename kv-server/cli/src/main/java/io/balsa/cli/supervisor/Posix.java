@@ -37,10 +37,10 @@ final class Posix {
      */
     Posix() throws IOException {
         if (!Platform.CURRENT.hasProcessGroups()) {
-            throw new IOException("this system is neither Linux nor macOS");
+            throw new IOException("this system is neither Linux nor macOS; on Windows, use WSL or the Java client");
         }
         if (!Files.isExecutable(Path.of(SHELL))) {
-            throw new IOException(SHELL + " is missing");
+            throw new IOException(SHELL + " is missing; install a POSIX shell");
         }
         libc = new Libc();
         if (Platform.CURRENT.adoptsOrphans()) {

@@ -33,29 +33,26 @@ public final class Supervisor implements AutoCloseable {
     private final SignalQueue signals = new SignalQueue();
     private final Duration grace;
     private final Consumer<String> report;
-    private @Nullable Posix posix;
-    private @Nullable Spawner spawner;
+    private final Posix posix;
+    private final Spawner spawner;
     private @Nullable Job completed;
 
     /**
      * Must be called before this process opens files or connections, which the command would otherwise inherit.
      *
      * @param report prints a message for the user
+     * @throws IOException if this system lacks something that is needed to stop a command
      */
-    public Supervisor(Duration ttl, Consumer<String> report) {
+    public Supervisor(Duration ttl, Consumer<String> report) throws IOException {
         // The client considers a lease lost with a third of its TTL left. The grace period is that third, less a tenth
         // of the TTL for clock drift.
         this.grace = ttl.multipliedBy(7).dividedBy(30);
         this.report = report;
         Descriptors descriptors = new Descriptors();
         signals.listen();
-        try {
-            posix = new Posix();
-            spawner = new Spawner(posix, descriptors);
-        } catch (IOException unavailable) {
-            report.accept("warning: " + unavailable.getMessage()
-                    + ", so the command gets no process group and keeps running if balsa is killed");
-        }
+        posix = new Posix();
+        spawner = new Spawner(posix, descriptors);
+        Watchdog.requireSleep(posix, spawner);
     }
 
     /** Cancels {@code wait} when a signal asks this process to exit, or now if one has. */
@@ -65,9 +62,7 @@ public final class Supervisor implements AutoCloseable {
 
     /** Reaps the exited processes that this one has adopted, such as those of a killed check. Call it between runs. */
     public void reapOrphans() {
-        if (posix != null) {
-            posix.reapExited();
-        }
+        posix.reapExited();
     }
 
     /** Returns 128 + N if signal N has asked this process to exit. */
@@ -83,9 +78,7 @@ public final class Supervisor implements AutoCloseable {
      */
     public OptionalInt run(List<String> command, Map<String, String> variables, Lease lease, Leftovers leftovers)
             throws InterruptedException {
-        try (Job job = posix == null || spawner == null
-                ? new PortableJob()
-                : new PosixJob(posix, spawner, grace, signals::add)) {
+        try (Job job = new Job(posix, spawner, grace, signals::add)) {
             awaitRenewal(lease);
             long expiry = expiry(lease);
             if (!signals.jobStarts() || !lease.isAlive()) {
@@ -221,7 +214,7 @@ public final class Supervisor implements AutoCloseable {
     public void close() {
         if (completed != null) {
             completed.propagateInterrupt();
-        } else if (posix != null && signals.exitRequest() == SIGINT) {
+        } else if (signals.exitRequest() == SIGINT) {
             posix.raise(SIGINT);
         }
     }

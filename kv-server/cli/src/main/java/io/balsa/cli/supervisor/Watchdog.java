@@ -1,5 +1,8 @@
 package io.balsa.cli.supervisor;
 
+import static jnr.constants.platform.Signal.SIGCHLD;
+
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +54,28 @@ final class Watchdog implements AutoCloseable {
         this.posix = posix;
         this.spawner = spawner;
         this.graceNanos = grace.toNanos();
+    }
+
+    /**
+     * Checks that the script can wait. Otherwise, a watchdog would never stop the job if this process hangs.
+     *
+     * @throws IOException if {@code sleep} is missing, or rejects fractions of a second
+     */
+    static void requireSleep(Posix posix, Spawner spawner) throws IOException {
+        // If the caller ignores SIGCHLD, the system would discard the exit status.
+        Runnable restoreHandler = SignalQueue.handle(SIGCHLD, signal -> {});
+        try {
+            int shell = spawner.script("lock-watchdog", "exec sleep 0.001", List.of());
+            int[] status = new int[1];
+            if (posix.libc.waitpid(shell, status, 0) != shell || status[0] != 0) {
+                throw new IOException(
+                        "'sleep 0.001' fails; install a sleep command that accepts fractions, such as that of coreutils");
+            }
+        } catch (StartException failed) {
+            throw new IOException(failed.getMessage(), failed);
+        } finally {
+            restoreHandler.run();
+        }
     }
 
     /**
