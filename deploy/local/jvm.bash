@@ -8,6 +8,9 @@ JAVA=
 JAVA_BUILD=
 JAVA_MAJOR=
 
+# Every JVM reads options from these variables, so they are often meant for another program.
+OPTION_VARIABLES=(JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS)
+
 # Exit codes; `cluster help` lists them too.
 EXIT_FAILED=1
 EXIT_USAGE=2
@@ -61,7 +64,7 @@ find_java() {
     [[ ! $JAVA_BUILD =~ $in_release ]] || version=${BASH_REMATCH[2]}
   fi
   if [[ -z $version ]]; then
-    JAVA_BUILD=$("$JAVA" -version 2>&1) || true
+    JAVA_BUILD=$(unset "${OPTION_VARIABLES[@]}" && "$JAVA" -version 2>&1) || true
     [[ ! $JAVA_BUILD =~ $in_output ]] || version=${BASH_REMATCH[1]}
   fi
   JAVA_MAJOR=${version%%[.-]*}
@@ -77,6 +80,63 @@ find_java() {
   fi
   ((JAVA_MAJOR >= JAVA_MIN)) || die $EXIT_NO_JAVA "$JAVA is Java $version; Balsa needs $JAVA_MIN or later"
   JAVA_VERSION=$version
+}
+
+# accepts_option server|command|file OPTION: succeeds if Balsa's JVM should get this option from the environment.
+# - A server gets all but another jar's class archive or AOT cache, and a debugger, whose port only one process can open.
+# - A command gets the system properties, such as a trust store, unless they open a port or name another program's classes. It also
+#   gets a heap limit that is large enough, and a file that has only such options.
+accepts_option() {
+  local file heap='^-Xmx([1-9][0-9]*[gG]|(6[4-9]|[7-9][0-9]|[1-9][0-9]{2,})[mM])$'
+  if [[ $1 == server ]]; then
+    case $2 in
+      -XX:AOT* | -XX:SharedArchiveFile=* | -XX:ArchiveClassesAtExit=* | -XX:+AutoCreateSharedArchive | -Xshare:on) return 1 ;;
+      -agentlib:jdwp* | -Xrunjdwp*) return 1 ;;
+      *) return 0 ;;
+    esac
+  fi
+  case $2 in
+    -Dcom.sun.management.* | -Djava.security.manager* | -Djava.system.class.loader=* | -Djava.util.logging.manager=*) return 1 ;;
+    -D*) return 0 ;;
+    # A file's options are not copied into the variable, because the JVM prints that, and the file may have a password.
+    @* | -XX:VMOptionsFile=*)
+      file=${2#@}
+      file=${file#-XX:VMOptionsFile=}
+      [[ $1 == command && -f $file ]] && (select_options file "$(grep -v '^ *#' "$file")")
+      ;;
+    *) [[ $2 =~ $heap ]] ;;
+  esac
+}
+
+# select_options server|command|file TEXT: sets SELECTED to the accepted options in the text. Fails if it has any others.
+select_options() {
+  local rest=$2 option status=0 quote="[\"']"
+  local first=$'^[[:space:]]*(([^[:space:]"\']|"[^"]*"|\'[^\']*\')+)(.*)$'
+  SELECTED=
+  while [[ $rest =~ $first ]]; do
+    option=${BASH_REMATCH[1]} rest=${BASH_REMATCH[3]}
+    if accepts_option "$1" "${option//$quote/}"; then
+      SELECTED+=${SELECTED:+ }$option
+    else
+      status=1
+    fi
+  done
+  return $status
+}
+
+# filter_options server|command: removes the other options from this shell's environment, and sets FILTER_CODE to the shell code
+# that does so. That code saves each original in BALSA_CALLER_NAME, from which Balsa restores it for the user's programs.
+filter_options() {
+  local name code
+  FILTER_CODE=
+  for name in "${OPTION_VARIABLES[@]}"; do
+    if ! select_options "$1" "${!name:-}"; then
+      printf -v code 'export %s=%q %s=%q; ' "BALSA_CALLER_$name" "${!name}" "$name" "$SELECTED"
+      FILTER_CODE+=$code
+      [[ -n $SELECTED ]] || FILTER_CODE+="unset $name; "
+    fi
+  done
+  eval "$FILTER_CODE"
 }
 
 # collector_flag NAME: prints the flag that selects this garbage collector, unless the environment already selects one. The JVM
@@ -113,17 +173,21 @@ TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOpti
 AOT_OPTS=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:Tier0ProfileDelayFactor=1
   -XX:Tier2ProfileDelayFactor=1 -Xlog:aot=off -Xlog:cds=off)
 
-# Client commands are short-lived, so they use the serial collector and write no statistics file for jstat. They use only the
+# Client commands are short-lived, so they write no statistics file for jstat. They use only the
 # fast C1 compiler, and only for methods that are called about a thousand times, such as those in a TLS handshake.
-COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 ${COLLECTOR:+"$COLLECTOR"} -XX:-UsePerfData)
+COMMAND_JVM_OPTS=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:-UsePerfData)
+
+# A command's standard output is data, but by default the JVM prints its warnings there.
+QUIET_STDOUT=(-Xlog:disable '-Xlog:all=warning,cds=off,cds+dynamic=off:stderr' -XX:+DisplayVMOutputToStderr)
 
 check_heap() {
   local size='^([1-9][0-9]{2,}[mM]|[1-9][0-9]*[gG])$'
   [[ $BALSA_HEAP =~ $size ]] || die 2 "BALSA_HEAP must be a size of at least 100m, such as 512m or 2g, not '$BALSA_HEAP'"
 }
 
-# Sets FLAGS to all JVM flags of a server.
+# Sets FLAGS to all JVM flags of a server, and filters the options in the environment.
 server_flags() {
+  filter_options server
   if [[ -n ${BALSA_HEAP:-} ]]; then
     check_heap
     [[ -z ${BALSA_JAVA_OPTS:-} ]] || die 2 "BALSA_JAVA_OPTS replaces all JVM flags: put -Xmx there, and unset BALSA_HEAP"
@@ -133,9 +197,10 @@ server_flags() {
   common_flags server
 }
 
-# Sets FLAGS to the JVM flags of a client command.
+# Sets FLAGS to the JVM flags of a client command, and filters the options in the environment.
 command_flags() {
-  FLAGS=("${COMMAND_JVM_OPTS[@]}")
+  filter_options command
+  FLAGS=("${COMMAND_JVM_OPTS[@]}" -XX:+UseSerialGC "${QUIET_STDOUT[@]}")
   common_flags command
 }
 
@@ -164,6 +229,7 @@ launch_code() {
     # If the first argument is an option, the command is unknown here and may be lock, elect or pull.
     [[ $1 != lock && $1 != elect && $1 != pull && $1 != -* ]] || FLAGS+=("$LOCALE_FLAG")
   fi
+  printf '%s' "$FILTER_CODE"
   printf '%q ' exec "$JAVA" "${FLAGS[@]}" -jar "$JAR"
 }
 

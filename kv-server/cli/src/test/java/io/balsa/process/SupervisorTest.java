@@ -237,10 +237,11 @@ final class SupervisorTest {
                 exec '%2$s' "${flags[@]}" '%3$s' "${@:3}"
                 END
                 cat >no-shebang <<'END'
-                env | grep -aEv '^(BALSA_.*|_|SHLVL|OLDPWD)=' | sort; ls /dev/fd/; echo "$1"; cat "$2"; exec grep SigBlk /proc/self/status
+                env | grep -aEv '^(BALSA_(LOCK|FENCE|ENDPOINTS|CACERT|CERT|KEY|TOKEN_FILE)|_|SHLVL|OLDPWD)=' | sort; ls /dev/fd/; echo "$1"; cat "$2"; exec grep SigBlk /proc/self/status
                 END
                 chmod +x jdk/bin/java no-shebang
                 export JAVA_HOME=$PWD/jdk LC_ALL=C JAR=mine JAVA_VERSION=mine LATIN=$'\\xfc'
+                export JAVA_TOOL_OPTIONS='-javaagent:absent.jar  -Dkept="a b"' _JAVA_OPTIONS=-XX:+UseG1GC
                 sh no-shebang $'\\xc3\\xbc' /dev/fd/7 7<<<hello >expected
                 bin/balsa lock $JOB -- ./no-shebang $'\\xc3\\xbc' /dev/fd/7 7<<<hello >actual
                 """.formatted(
@@ -257,16 +258,35 @@ final class SupervisorTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", "elect"})
+    void commandDoesNotRunWithoutNativeCalls(String subcommand) throws Exception {
+        Process balsa = bash("JAVA_TOOL_OPTIONS=-Djdk.internal.foreign.CABI=UNSUPPORTED exec balsa " + subcommand
+                + " $JOB -- touch ran");
+        assertThat(exit(balsa)).isEqualTo(125);
+        assertThat(read("output")).contains("does not allow native calls", "64-bit JVM");
+        assertThat(directory.resolve("ran")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sh", "sleep"})
+    @Tag("slow")
+    void commandDoesNotRunWithoutAProgramThatTheWatchdogNeeds(String program) throws Exception {
+        assumeTrue(exit(bash("unshare -rm true")) == 0, "needs a mount namespace");
+        Process balsa = bash("exec unshare -rm bash -c 'for file in $(type -ap " + program
+                + "); do mount --bind run $file; done; exec bash balsa lock $JOB -- touch ran'");
+        assertThat(exit(balsa)).as(read("output")).isEqualTo(125);
+        assertThat(read("output")).contains(program.equals("sh") ? "/bin/sh is missing" : "'sleep 0.001' fails");
+        assertThat(directory.resolve("ran")).doesNotExist();
+    }
+
     @Test
     @Tag("slow")
-    void supervisorWarnsAndStillWaitsForDescendantsIfNativeCallsAreUnavailable() throws Exception {
-        Process balsa = bash(
-                "JAVA_TOOL_OPTIONS=-Djdk.internal.foreign.CABI=UNSUPPORTED exec balsa lock $JOB -- sh -c 'sh worker a; echo finished'");
-        awaitOutput("a runs", "gets no process group");
-        signal("TERM", balsa);
-        awaitOutput("a got TERM", "holding the lock until");
-        endWorkers();
-        assertThat(exit(balsa)).isEqualTo(143);
+    void commandRunsIfTheCallerIgnoresSigchld() throws Exception {
+        List<String> java = ServerProcess.java();
+        Process balsa = bash("exec env --ignore-signal=CHLD '" + String.join("' '", java) + "' lock $JOB -- touch ran");
+        assertThat(exit(balsa)).as(read("output")).isZero();
+        assertThat(directory.resolve("ran")).exists();
     }
 
     @Test

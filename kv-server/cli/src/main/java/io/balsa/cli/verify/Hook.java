@@ -1,5 +1,6 @@
 package io.balsa.cli.verify;
 
+import io.balsa.cli.supervisor.Environment;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class Hook {
                         "/bin/sh", "-c", "exec >&2; trap '' INT; " + command + " \"$@\"", "balsa", server, action)
                 .redirectInput(new File("/dev/null"))
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
-        shell.environment().putAll(environment);
+        new Environment(environment).applyTo(shell.environment());
         Process process = shell.start();
         if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             process.descendants().forEach(ProcessHandle::destroy);
