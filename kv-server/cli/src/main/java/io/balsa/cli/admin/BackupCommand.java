@@ -55,8 +55,8 @@ public final class BackupCommand extends ClientCommand {
     @Option(
             names = "--keep",
             paramLabel = "COUNT",
-            description = "After a successful backup, delete all but the newest COUNT backups in the directory."
-                    + " The last backup of any other cluster is kept.")
+            description = "After a successful backup, delete all but the newest COUNT backups of this cluster in the"
+                    + " directory. Backups of other clusters are kept, and do not count.")
     private @Nullable Integer keep;
 
     @Override

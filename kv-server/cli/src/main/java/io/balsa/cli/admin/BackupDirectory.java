@@ -1,5 +1,6 @@
 package io.balsa.cli.admin;
 
+import io.balsa.cli.plan.Values;
 import io.balsa.storage.backup.BackupHead;
 import io.balsa.storage.backup.BackupReader;
 import java.io.IOException;
@@ -9,15 +10,10 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -52,85 +48,52 @@ public final class BackupDirectory {
     }
 
     /**
-     * Deletes backups that are older than the last {@code count} complete ones. Unrelated files and last-resort
-     * backups are kept, and do not count. Backups that {@linkplain #protect may be the last of a cluster} are kept too.
+     * Deletes the backups of one cluster that are older than its last {@code count} complete ones. All other files are
+     * kept, and do not count. That includes last-resort backups.
      *
-     * @param newest the backup just written, which is kept even if its timestamp is not the latest
-     * @param notice receives a message for each old backup that is kept
+     * @param newest the backup just written, which names the cluster, and is kept even if its timestamp is not the latest
+     * @param notice receives a message if the directory has backups that no run for this cluster will delete
      * @return the number of complete backups deleted
      */
     int keep(int count, Path newest, Consumer<String> notice) throws IOException {
-        List<Path> older = new ArrayList<>();
+        List<Path> older;
         try (Stream<Path> files = Files.list(directory)) {
-            files.filter(file -> !file.equals(newest))
+            older = files.filter(file -> !file.equals(newest))
                     .filter(file ->
                             BACKUP_FILE.matcher(file.getFileName().toString()).matches())
                     .filter(file -> !isLastResort(file))
-                    .forEach(older::add);
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
         }
-        older.sort(Collections.reverseOrder());
-        Map<Path, String> reasonsToKeep = protect(BackupReader.headOf(newest), older);
+        String cluster = BackupReader.headOf(newest).clusterUuid();
+        List<Path> foreign = new ArrayList<>();
         int kept = 1;
         int deleted = 0;
         for (Path file : older) {
             boolean complete = !isPartial(file);
-            if (kept < count) {
+            if (!isOfCluster(file, cluster)) {
+                if (complete) {
+                    foreign.add(file);
+                }
+            } else if (kept < count) {
                 kept += complete ? 1 : 0;
-            } else if (reasonsToKeep.containsKey(file)) {
-                notice.accept("kept " + file + ", because " + reasonsToKeep.get(file)
-                        + "; delete it when you no longer need it");
             } else {
                 Files.deleteIfExists(file);
                 deleted += complete ? 1 : 0;
             }
         }
+        if (!foreign.isEmpty()) {
+            notice.accept(
+                    "kept " + Values.count(foreign.size(), "backup") + " of another or an unknown cluster, such as "
+                            + foreign.getFirst() + "; delete those that you no longer need");
+        }
         return deleted;
     }
 
-    /**
-     * Finds the backups that may be the last of their cluster, with the reason for each. Clusters can share a name, so
-     * their UUIDs are compared. Among backups without one, a falling log index shows that another cluster has begun.
-     *
-     * @param older the other backups, newest first
-     */
-    private static Map<Path, String> protect(BackupHead newest, List<Path> older) {
-        Map<Path, String> reasons = new HashMap<>();
-        Set<List<String>> clusters = new HashSet<>(Set.of(clusterOf(newest)));
-        BackupHead next = newest;
-        Path nextFile = null;
-        for (Path file : older) {
-            BackupHead head;
-            try {
-                if (isPartial(file) || Files.size(file) == 0) {
-                    continue;
-                }
-                head = BackupReader.headOf(file);
-            } catch (IOException unreadable) {
-                reasons.put(file, "its cluster is unknown (" + unreadable.getMessage() + ")");
-                continue;
-            }
-            boolean lacksUuid = head.clusterUuid().isEmpty();
-            if (clusters.add(clusterOf(head))) {
-                reasons.put(
-                        file,
-                        lacksUuid
-                                ? "it is the last backup without a cluster UUID, and may be of another cluster"
-                                : "it is the last backup of another cluster, " + head.clusterUuid());
-            } else if (lacksUuid && head.index() > next.index()) {
-                reasons.put(file, "it is the last backup of another cluster with the same name");
-                if (nextFile != null) {
-                    // Later backups can overtake the old cluster's index, so later runs need this one as evidence.
-                    reasons.putIfAbsent(nextFile, "it shows that " + file.getFileName() + " is of another cluster");
-                }
-            }
-            next = head;
-            nextFile = file;
-        }
-        return reasons;
-    }
-
-    private static List<String> clusterOf(BackupHead head) {
-        return List.of(head.cluster(), head.clusterUuid());
+    /** Clusters can share a name, so only a UUID shows that a backup belongs to one. */
+    private static boolean isOfCluster(Path file, String uuid) {
+        return !uuid.isEmpty()
+                && headOf(file).filter(head -> head.clusterUuid().equals(uuid)).isPresent();
     }
 
     private static boolean isPartial(Path file) {
@@ -138,10 +101,14 @@ public final class BackupDirectory {
     }
 
     private static boolean isLastResort(Path file) {
+        return headOf(file).filter(BackupHead::isLastResort).isPresent();
+    }
+
+    private static Optional<BackupHead> headOf(Path file) {
         try {
-            return Files.isRegularFile(file) && BackupReader.headOf(file).isLastResort();
+            return Files.isRegularFile(file) ? Optional.of(BackupReader.headOf(file)) : Optional.empty();
         } catch (IOException unreadable) {
-            return false;
+            return Optional.empty();
         }
     }
 }

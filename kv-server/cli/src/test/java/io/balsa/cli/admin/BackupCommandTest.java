@@ -40,7 +40,7 @@ final class BackupCommandTest {
     }
 
     private static byte[] backup(long index, boolean isLastResort) throws IOException {
-        return backup("", index, isLastResort);
+        return backup("current", index, isLastResort);
     }
 
     private static byte[] backup(String uuid, long index, boolean isLastResort) throws IOException {
@@ -126,7 +126,7 @@ final class BackupCommandTest {
             "balsa-20200105T000000Z.backup.part",
             "all.backup"
         }) {
-            Files.createFile(directory.resolve(name));
+            Files.write(directory.resolve(name), backup());
         }
         terminal.respond(200, backup());
         assertThat(terminal.run("backup", directory.toString(), "--keep", "2"))
@@ -141,32 +141,29 @@ final class BackupCommandTest {
     }
 
     @Test
-    void keepOptionRetainsTheLastBackupOfEachOtherCluster() throws IOException {
-        Files.write(day(1), backup("", 5, false));
-        Files.write(day(2), backup("", 6, false));
-        Files.write(day(3), backup("lost", 7, false));
-        Files.write(day(4), backup("lost", 8, false));
-        Files.write(day(5), backup("current", 9, false));
-        Files.writeString(day(6), "{\"balsa\":\"backup\",\"format\":99}\n");
-        terminal.respond(200, backup("current", INDEX, false));
+    void keepOptionCountsAndDeletesOnlyTheBackupsOfItsCluster() throws IOException {
+        Files.write(day(1), backup());
+        Files.write(day(2), backup());
+        Files.write(day(3), backup("", 5, false));
+        Files.write(day(4), backup("", 6, false));
+        Files.write(day(5), backup("other", 7, false));
+        Files.write(day(6), backup("other", 8, false));
+        Files.writeString(day(7), "{\"balsa\":\"backup\",\"format\":99}\n");
+        Path running = Files.write(directory.resolve("balsa-20190101T000000Z.backup.part"), backup("other", 9, false));
+        terminal.respond(200, backup());
 
-        assertThat(terminal.run("backup", directory.toString(), "--keep", "1")).isZero();
-        assertThat(remainingDays()).containsExactly(2, 4, 6);
-        assertThat(terminal.err()).contains("kept " + day(4) + ", because it is the last backup of another cluster");
+        assertThat(terminal.run("backup", directory.toString(), "--keep", "2")).isZero();
+        assertThat(remainingDays()).containsExactly(2, 3, 4, 5, 6, 7);
+        assertThat(running).exists();
+        assertThat(terminal.err()).hasLineCount(1).contains("kept 5 backups", day(7).toString());
     }
 
     @Test
-    void fallingLogIndexSeparatesClustersWithoutAUuidInEveryLaterRun() throws IOException {
-        long[] indexes = {40, 50, 3, 30, 55};
-        for (int i = 0; i < indexes.length; i++) {
-            Files.write(day(i + 1), backup(indexes[i], false));
-        }
-        terminal.respond(200, backup());
-        for (int run = 0; run < 2; run++) {
-            assertThat(terminal.run("backup", directory.toString(), "--keep", "1", "--force"))
-                    .isZero();
-            assertThat(remainingDays()).containsExactly(2, 3);
-        }
+    void backupWithoutAUuidDeletesNothing() throws IOException {
+        Files.write(day(1), backup("", 5, false));
+        terminal.respond(200, backup("", INDEX, false));
+        assertThat(terminal.run("backup", directory.toString(), "--keep", "1")).isZero();
+        assertThat(remainingDays()).containsExactly(1);
     }
 
     private Path day(int day) {
@@ -212,7 +209,7 @@ final class BackupCommandTest {
 
     @Test
     void failedBackupDeletesNoOlderBackups() throws IOException {
-        Files.createFile(directory.resolve("balsa-20200101T000000Z.backup"));
+        Files.write(day(1), backup());
         terminal.respond(200, new byte[0]);
         assertThat(terminal.run("backup", directory.toString(), "--keep", "1")).isNotZero();
         assertThat(files()).isEqualTo(1);
