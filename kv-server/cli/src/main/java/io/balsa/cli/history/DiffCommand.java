@@ -65,7 +65,8 @@ public final class DiffCommand extends ClientCommand {
         RevisionView first = from.view(client, err());
         RevisionView second = to.view(client, err());
         Differences differences = keys.compare(client, first, second);
-        DifferencePrinter printer = values.printer(out(), options.json(), Objects.requireNonNull(streams));
+        DifferencePrinter printer = values.printer(
+                out(), options.json(), Objects.requireNonNull(streams).isTerminal());
         long count = 0;
         for (Difference next = differences.next(); next != null && !out().checkError(); next = differences.next()) {
             printer.print(next);

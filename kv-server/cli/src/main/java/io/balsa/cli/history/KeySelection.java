@@ -36,6 +36,13 @@ final class KeySelection {
         return prefix;
     }
 
+    /** Narrows the prefix to its directory, as {@code push} and {@code pull} understand it. */
+    void selectDirectory() {
+        if (prefix != null && !prefix.isEmpty() && !prefix.endsWith("/")) {
+            prefix += "/";
+        }
+    }
+
     Differences compare(BalsaClient client, RevisionView first, RevisionView second) {
         return new Differences(entries(client, first), entries(client, second));
     }

@@ -1,5 +1,6 @@
 package io.balsa.cli.history;
 
+import io.balsa.cli.keys.PrefixScope;
 import io.balsa.cli.plan.Difference;
 import io.balsa.cli.plan.DifferencePrinter;
 import io.balsa.cli.plan.Differences;
@@ -20,6 +21,7 @@ import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
+import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RevisionView;
 import io.balsa.client.UnknownOutcomeException;
@@ -43,7 +45,9 @@ import picocli.CommandLine.ParentCommand;
                     + " Requires 'balsa history on'.",
             "A rollback is a new write. It stops with exit code 3 rather than overwrite a concurrent change, and it"
                     + " skips values whose lease has ended. It is atomic up to " + WritePlan.LIMITS
-                    + ". A larger one needs --files or --non-atomic."
+                    + ". A larger one needs --files or --non-atomic.",
+            "With --files, the prefix config/web means the directory config/web/. Otherwise, it also selects"
+                    + " config/webhooks/, and --yes rejects a rollback that would change such a key."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -81,6 +85,10 @@ public final class RollbackCommand extends ClientCommand {
     private boolean atomic;
 
     private long skipped;
+    /** The first changed key that the prefix selects outside its directory. */
+    private @Nullable Key neighbor;
+
+    private boolean changesDirectory;
 
     @Override
     protected int call(BalsaClient client) throws IOException {
@@ -97,8 +105,10 @@ public final class RollbackCommand extends ClientCommand {
         RevisionView target = to.view(client, err());
         RevisionView current = client.history().pin();
         Markers markers = null;
-        FileRollback tree = prefix == null ? null : new FileRollback(client, prefix, commandTo(target.revision()));
-        if (tree != null && (split.holdsFiles() || tree.hasHadMarker())) {
+        CommandText command = commandTo(target.revision());
+        if (prefix != null && (split.holdsFiles() || new FileRollback(client, prefix, command).hasHadMarker())) {
+            keys.selectDirectory();
+            FileRollback tree = new FileRollback(client, Objects.requireNonNull(keys.prefix()), command);
             markers = tree.markers(current);
             tree.requireComplete(target, keys.compare(client, current, target));
         }
@@ -106,14 +116,31 @@ public final class RollbackCommand extends ClientCommand {
             if (!prepare(client, keys.compare(client, current, target), target.revision(), markers != null, plan)) {
                 return ExitCodes.NOT_APPLIED;
             }
+            if (review.isConfirmedInAdvance()) {
+                requireUnambiguous(client, command);
+            }
             PlanWriter writer = new PlanWriter(client, fenced, "rolled back", plan);
             if (markers != null) {
                 writer.useMarkersIfNeeded(markers);
             }
-            if (!split.allowsParts()) {
-                writer.requireMarkers();
+            if (split.allowsParts()) {
+                writer.allowParts();
             }
             return confirmAndApply(client, writer, target.revision());
+        }
+    }
+
+    /** Every script passes {@code --yes}, so unlike in {@code del}, that option cannot accept an ambiguous prefix. */
+    private void requireUnambiguous(BalsaClient client, CommandText command) throws IOException {
+        if (neighbor == null) {
+            return;
+        }
+        String prefix = Objects.requireNonNull(keys.prefix());
+        Optional<String> reason = new PrefixScope(client, prefix).ambiguity(neighbor, changesDirectory);
+        if (reason.isPresent()) {
+            throw new IOException("the prefix is ambiguous: " + reason.get() + "; nothing was rolled back; roll those"
+                    + " back separately, or confirm on a terminal without --yes, or, to roll back only the directory,"
+                    + " run: " + command.without("--prefix").with("--prefix", prefix + "/"));
         }
     }
 
@@ -129,7 +156,8 @@ public final class RollbackCommand extends ClientCommand {
             summarize("nothing to roll back" + skippedText(), writer);
             return ExitCodes.OK;
         }
-        String scope = Values.count(writer.writes(), "key") + " to revision " + revision;
+        String scope = Values.count(writer.writes(), "key") + " to revision " + revision
+                + (neighbor == null ? "" : PrefixScope.including(neighbor));
         if (transactions > 1 && !announceNotAtomic(transactions, writer.usesMarkers())) {
             return ExitCodes.NOT_APPLIED;
         }
@@ -137,7 +165,8 @@ public final class RollbackCommand extends ClientCommand {
             summarize("would roll back " + scope + skippedText(), writer);
             return ExitCodes.OK;
         }
-        String question = "Roll back " + scope + (transactions == 1 ? " atomically?" : "?");
+        String manner = neighbor == null ? " atomically?" : ", atomically?";
+        String question = "Roll back " + scope + (transactions == 1 ? manner : "?");
         if (!review.confirm(question, Objects.requireNonNull(streams), err())) {
             report("cancelled; nothing was rolled back");
             return ExitCodes.NOT_APPLIED;
@@ -151,8 +180,10 @@ public final class RollbackCommand extends ClientCommand {
             throws IOException {
         DifferencePrinter printer = review.printer(out(), options.json(), Objects.requireNonNull(streams));
         LeaseCheck leases = new LeaseCheck(client);
+        String prefix = keys.prefix();
+        PrefixScope scope = prefix == null ? null : new PrefixScope(client, prefix);
         for (Difference next = differences.next(); next != null; next = differences.next()) {
-            if (keys.prefix() != null && Markers.isMarker(next.key())) {
+            if (prefix != null && Markers.isMarker(next.key())) {
                 if (holdsFiles) {
                     continue;
                 }
@@ -175,6 +206,10 @@ public final class RollbackCommand extends ClientCommand {
             } else {
                 printer.print(next);
                 plan.add(next);
+                if (scope != null) {
+                    changesDirectory |= scope.isInDirectory(next.key());
+                    neighbor = neighbor == null && scope.isNeighbor(next.key()) ? next.key() : neighbor;
+                }
             }
         }
         return true;
@@ -183,9 +218,10 @@ public final class RollbackCommand extends ClientCommand {
     /** Reports that the rollback needs several transactions. Returns whether the user has allowed that. */
     private boolean announceNotAtomic(long transactions, boolean usesMarkers) {
         boolean isAllowed = !atomic && (usesMarkers || split.allowsParts());
+        boolean readersWait = usesMarkers && !split.allowsParts(); // With --non-atomic, a full store omits the markers.
         String effect = isAllowed
                 ? "; other clients can see the intermediate states"
-                        + (usesMarkers ? ", but 'balsa pull' and Spring applications wait for the last one" : "")
+                        + (readersWait ? ", but 'balsa pull' and Spring applications wait for the last one" : "")
                 : "; nothing was rolled back" + (atomic ? "" : "; " + SplitOptions.CHOICES);
         report("this rollback is not atomic: it needs " + transactions + " transactions, because one is limited to "
                 + WritePlan.LIMITS + effect);
@@ -194,7 +230,7 @@ public final class RollbackCommand extends ClientCommand {
 
     private int apply(PlanWriter writer, String scope, long revision) throws IOException {
         try {
-            writer.apply(text -> report("warning: " + text));
+            writer.apply();
         } catch (BalsaException failure) {
             String message = ExitCodes.oneLine(failure.getMessage());
             if (writer.hasWritten()) {

@@ -9,7 +9,10 @@ import picocli.CommandLine.Option;
 
 /** The options with which the user reviews and confirms a plan. Filled by picocli. */
 public final class PlanOptions {
-    @Option(names = "--yes", description = "Do not ask for confirmation. Required without a terminal.")
+    @Option(
+            names = "--yes",
+            description =
+                    "Do not ask for confirmation, and print values only with --values. Required without a terminal.")
     private boolean yes;
 
     @Option(names = "--dry-run", description = "Show the changes without applying them.")
@@ -23,7 +26,12 @@ public final class PlanOptions {
     }
 
     public DifferencePrinter printer(PrintWriter out, boolean json, StandardStreams streams) {
-        return values.printer(out, json, streams);
+        // A CI job can have a terminal, whose output is a log.
+        return values.printer(out, json, !yes && streams.isTerminal());
+    }
+
+    public boolean isConfirmedInAdvance() {
+        return yes;
     }
 
     /** Throws {@link IllegalArgumentException} if a confirmation is needed, but cannot be requested. */

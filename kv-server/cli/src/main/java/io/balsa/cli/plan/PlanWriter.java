@@ -42,7 +42,7 @@ public final class PlanWriter {
     /** Whether the servers have rejected a marker for lack of space, so that a transaction went without it. */
     private boolean isStoreFull;
 
-    private boolean requiresMarkers;
+    private boolean allowsParts;
     private long applied;
     private long firstRevision;
     private long lastRevision;
@@ -68,9 +68,9 @@ public final class PlanWriter {
         guard = prefixGuard;
     }
 
-    /** Fails a change of several transactions if the store is too full for its markers, instead of warning. */
-    public void requireMarkers() {
-        requiresMarkers = true;
+    /** Lets a deletion of several transactions proceed if the store is too full for its markers. */
+    public void allowParts() {
+        allowsParts = true;
     }
 
     public boolean usesMarkers() {
@@ -98,9 +98,9 @@ public final class PlanWriter {
      *
      * @throws PreconditionFailedException if a key was changed or a lease ended after the plan was made
      */
-    public void apply(Consumer<String> warn) throws IOException {
+    public void apply() throws IOException {
         if (markers != null) {
-            applyBetween(markers, warn);
+            applyBetween(markers);
             return;
         }
         Batches batches = new Batches(WritePlan.KEYS_MAX, batch -> {
@@ -111,18 +111,18 @@ public final class PlanWriter {
         batches.flush();
     }
 
-    private void applyBetween(Markers marks, Consumer<String> warn) throws IOException {
+    private void applyBetween(Markers marks) throws IOException {
         try {
             for (List<Write> batch : markerBatches(marks, markerRevisions.keySet(), key -> marks.value())) {
                 commitWithRoot(marks.root(), marks.value(), batch, !hasWritten(), plan.onlyDeletes());
             }
-            if (plan.transactions() > 1 && markerRevisions.containsValue(0L)) {
-                String problem = "the store is full, so 'balsa pull' and Spring applications cannot be made to wait";
-                if (requiresMarkers) {
-                    throw new NotAppliedException(
-                            "space_quota", problem + "; add --non-atomic if they may see a part of these deletions");
-                }
-                warn.accept(problem + ", and can see a part of these deletions");
+            if (!allowsParts && markerRevisions.containsValue(0L) && forEachMarkedBatch(batch -> {}) > 1) {
+                throw new NotAppliedException(
+                        "space_quota",
+                        "the store is full, so 'balsa pull' and Spring applications cannot be made to wait"
+                                + (hasWritten() ? "" : "; nothing was " + participle)
+                                + "; free space or raise --quota-mb first, or use 'balsa rollback --non-atomic' if"
+                                + " they may see a part of these deletions");
             }
             var unused = forEachMarkedBatch(batch -> {
                 commitWithRoot(marks.root(), marks.value(), batch, !hasWritten(), plan.onlyDeletes());

@@ -1,6 +1,5 @@
 package io.balsa.cli.plan;
 
-import io.balsa.cli.support.StandardStreams;
 import java.io.PrintWriter;
 import picocli.CommandLine.Option;
 
@@ -8,13 +7,14 @@ import picocli.CommandLine.Option;
 public final class ValueOptions {
     @Option(
             names = "--values",
-            description = "Print the values of the changed keys. This is the default on a terminal.")
+            description = "Print the values of the changed keys. This is the default on a terminal, except with --yes.")
     private boolean values;
 
     @Option(names = "--keys-only", description = "Print the changed keys without their values, even with --values.")
     private boolean keysOnly;
 
-    public DifferencePrinter printer(PrintWriter out, boolean json, StandardStreams streams) {
-        return new DifferencePrinter(out, json, keysOnly || !(values || streams.isTerminal()));
+    /** Returns a printer, which shows values by default only if {@code isAttended}: a person reads the output. */
+    public DifferencePrinter printer(PrintWriter out, boolean json, boolean isAttended) {
+        return new DifferencePrinter(out, json, keysOnly || !(values || isAttended));
     }
 }

@@ -8,6 +8,7 @@ import io.balsa.cli.plan.WritePlan;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.FenceOptions;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Progress;
 import io.balsa.cli.support.StandardStreams;
@@ -50,7 +51,7 @@ import picocli.CommandLine.ParentCommand;
             "  balsa import http://etcd1:2379 --target http://balsa1:2379",
             "  consul kv export app/ | balsa import - --overwrite --non-atomic",
             "",
-            "Exit codes: 0 success, 2 usage error or invalid file, 3 a conflict, or etcd changed,"
+            "Exit codes: 0 success, 2 usage error or invalid file, 3 a conflict, a lost lock, or etcd changed,"
                     + " 4 or 5 the import was rejected or stopped early."
         })
 public final class ImportCommand extends ClientCommand {
@@ -59,6 +60,7 @@ public final class ImportCommand extends ClientCommand {
     private static final String INCOMPLETE = "; the import is incomplete: fix the cause and run it again";
     private static final String NOTHING_WRITTEN = "; nothing was written";
     private static final String CHOICES = "use --overwrite to replace such keys, or --skip-existing to keep them";
+    private static final String UNFENCED = "use --no-fence to import even if the lock is lost";
     private static final String ETCD_OPTIONS = "etcd";
     private static final List<String> FILE_OPTIONS = List.of(
             "--skip-existing", "--leased", "--allow-empty-values", "--keep-revision", "--files", "--non-atomic");
@@ -89,6 +91,9 @@ public final class ImportCommand extends ClientCommand {
     @Mixin
     private final SplitOptions split = new SplitOptions();
 
+    @Mixin
+    private final FenceOptions fence = new FenceOptions();
+
     @Mixin(name = ETCD_OPTIONS)
     private final EtcdOptions etcd = new EtcdOptions();
 
@@ -103,9 +108,13 @@ public final class ImportCommand extends ClientCommand {
         if (split.holdsFiles() && split.allowsParts()) {
             throw new IllegalArgumentException("--files and --non-atomic cannot be combined");
         }
+        boolean isFenced = !fence.options().isEmpty();
         Progress progress = new Progress(err());
         if (name.startsWith("http://") || name.startsWith("https://")) {
             rejectOptions(FILE_OPTIONS, "a file");
+            if (isFenced) {
+                throw new IllegalArgumentException("an import from a running etcd cannot be fenced; " + UNFENCED);
+            }
             return migrate(client, progress);
         }
         CommandSpec etcdOptions =
@@ -117,8 +126,16 @@ public final class ImportCommand extends ClientCommand {
             } catch (InvalidFileException invalid) {
                 throw new IllegalArgumentException(source() + ": " + invalid.getMessage(), invalid);
             }
+            if (isFenced && raisesRevision(file)) {
+                throw new IllegalArgumentException("raising the revision above etcd's cannot be fenced; use"
+                        + " --keep-revision if no program keeps a revision or fencing token from etcd, or " + UNFENCED);
+            }
             return importKeys(file, client, progress);
         }
+    }
+
+    private boolean raisesRevision(ImportFile file) {
+        return file.etcdRevision() > 0 && !keepRevision;
     }
 
     private void rejectOptions(Collection<String> options, String source) {
@@ -157,7 +174,7 @@ public final class ImportCommand extends ClientCommand {
     /** Compares and writes the keys. Starts over if another client changes one of them before anything is written. */
     private int importKeys(ImportFile file, BalsaClient client, Progress progress) throws IOException {
         for (int attempt = 1; ; attempt++) {
-            try (ImportPlan writes = new ImportPlan(client, selection.leased, split)) {
+            try (ImportPlan writes = new ImportPlan(client, selection.leasePolicy(), split)) {
                 return attempt(file, client, progress, writes);
             } catch (PreconditionFailedException changed) {
                 if (attempt == ATTEMPTS_MAX) {
@@ -168,7 +185,7 @@ public final class ImportCommand extends ClientCommand {
     }
 
     private int attempt(ImportFile file, BalsaClient client, Progress progress, ImportPlan writes) throws IOException {
-        KeyImporter importer = new KeyImporter(client, selection.leased, overwrite);
+        KeyImporter importer = new KeyImporter(client, selection.leasePolicy(), overwrite, fence.options());
         int total = file.size();
         Pass plan = Pass.run(file, importer::compare, (entry, result, done) -> {
             progress.update("keys compared", done, total);
@@ -185,8 +202,8 @@ public final class ImportCommand extends ClientCommand {
         if (hasConflicts(plan)) {
             return conflict(plan, dryRun ? "" : NOTHING_WRITTEN);
         }
-        PlanWriter writer = writes.writer(file, CommandText.of(line()));
-        if (file.etcdRevision() > 0 && !keepRevision && !hasRaisedRevision) {
+        PlanWriter writer = writes.writer(file, CommandText.of(line()), fence.options());
+        if (raisesRevision(file) && !hasRaisedRevision) {
             try {
                 report(new RevisionFloor(file.etcdRevision()).applyForDump(client, dryRun));
             } catch (BalsaException rejected) {
@@ -206,7 +223,7 @@ public final class ImportCommand extends ClientCommand {
             return writeSeparately(file, importer, progress, plan.count(Action.CREATE) == total);
         }
         try {
-            writer.apply(this::report);
+            writer.apply();
         } catch (BalsaException failure) {
             if (!writer.hasWritten()) {
                 throw failure;

@@ -130,7 +130,12 @@ final class ImportFile implements Closeable {
             otherPrefix++;
             return;
         }
-        if (entry.leased() && options.leased.skip()) {
+        if (entry.leased() && options.leased == null) {
+            throw new InvalidFileException(
+                    entry.describe() + ": the key had a lease or TTL, which a file does not"
+                            + " contain; give such keys a new TTL such as --leased 10m, or use --leased permanent or --leased skip");
+        }
+        if (entry.leased() && options.leasePolicy().skip()) {
             leased++;
             return;
         }
@@ -164,9 +169,8 @@ final class ImportFile implements Closeable {
     }
 
     private void warnOfChanges() {
-        if (leased > 0 && options.leased.skip()) {
-            warnings.accept("skipping " + Progress.keys(leased) + " with a lease; to import such keys, use a TTL such"
-                    + " as --leased 10m, or --leased permanent");
+        if (leased > 0 && options.leasePolicy().skip()) {
+            warnings.accept("skipping " + Progress.keys(leased) + " with a lease");
         }
         if (!repeats.isEmpty()) {
             warnings.accept("identical duplicate entries ignored: " + repeats.cardinality());
@@ -193,7 +197,7 @@ final class ImportFile implements Closeable {
 
     /** Returns the number of leased and oversized entries that have the prefix but are not imported. */
     long skipped() {
-        return oversized + (options.leased.skip() ? leased : 0);
+        return oversized + (options.leasePolicy().skip() ? leased : 0);
     }
 
     void forEach(Entry.Sink sink) throws IOException {

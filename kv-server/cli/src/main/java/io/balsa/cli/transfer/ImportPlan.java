@@ -7,6 +7,7 @@ import io.balsa.cli.plan.SplitOptions;
 import io.balsa.cli.plan.WritePlan;
 import io.balsa.cli.support.CommandText;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
@@ -69,7 +70,7 @@ final class ImportPlan implements AutoCloseable {
      * @throws IOException if clients could see a part of a change, and the user has not allowed that
      */
     @Nullable
-    PlanWriter writer(ImportFile file, CommandText command) throws IOException {
+    PlanWriter writer(ImportFile file, CommandText command, List<CallOption> fence) throws IOException {
         if (split.allowsParts()) {
             return null;
         }
@@ -83,7 +84,7 @@ final class ImportPlan implements AutoCloseable {
                     "this import cannot be atomic, because a transaction is limited to " + WritePlan.LIMITS,
                     SplitOptions.CHOICES);
         }
-        PlanWriter writer = new PlanWriter(client, List.of(), "imported", plan);
+        PlanWriter writer = new PlanWriter(client, fence, "imported", plan);
         if (directory != null) {
             writer.useMarkersIfNeeded(takeOver(directory, file, command));
         }

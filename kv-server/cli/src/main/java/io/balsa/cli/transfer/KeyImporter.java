@@ -9,9 +9,11 @@ import io.balsa.client.PreconditionFailedException;
 import io.balsa.client.PutResult;
 import io.balsa.client.UnknownOutcomeException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /**
  * Compares each imported entry with the key in the cluster, and writes it if needed. Every put is conditional on the
@@ -27,11 +29,13 @@ final class KeyImporter {
     private final BalsaClient client;
     private final LeasePolicy leases;
     private final boolean overwrite;
+    private final List<CallOption> fence;
 
-    KeyImporter(BalsaClient client, LeasePolicy leases, boolean overwrite) {
+    KeyImporter(BalsaClient client, LeasePolicy leases, boolean overwrite, List<CallOption> fence) {
         this.client = client;
         this.leases = leases;
         this.overwrite = overwrite;
+        this.fence = fence;
     }
 
     /** An action, with the revision and the value size of the key that it replaces; both are 0 for a new key or after a write. */
@@ -95,7 +99,8 @@ final class KeyImporter {
 
     private CompletableFuture<PutResult> put(Entry entry, Optional<KeyValue> current) {
         Key key = Key.of(entry.key());
-        CallOption[] options = leases.putOptions(entry);
+        CallOption[] options =
+                Stream.concat(leases.putOptions(entry).stream(), fence.stream()).toArray(CallOption[]::new);
         return current.isEmpty()
                 ? client.createAsync(key, entry.value(), options)
                 : client.compareAndSetAsync(key, entry.value(), current.get().modRevision(), options);

@@ -3,6 +3,7 @@ package io.balsa.cli.transfer;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.client.CallOption;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -19,8 +20,8 @@ record LeasePolicy(boolean skip, @Nullable Duration ttl) {
         return entry.leased() && ttl != null;
     }
 
-    CallOption[] putOptions(Entry entry) {
-        return entry.leased() && ttl != null ? new CallOption[] {CallOption.ttl(ttl)} : new CallOption[0];
+    List<CallOption> putOptions(Entry entry) {
+        return entry.leased() && ttl != null ? List.of(CallOption.ttl(ttl)) : List.of();
     }
 
     /** Parses {@code skip}, {@code permanent} or a TTL. */

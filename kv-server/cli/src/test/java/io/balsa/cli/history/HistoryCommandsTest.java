@@ -229,6 +229,61 @@ final class HistoryCommandsTest {
     }
 
     @Test
+    void yesPrintsValuesOnlyOnRequestEvenOnATerminal() {
+        String rollback = "rollback job/a --yes --to " + put("job/a", "secret");
+        put("job/a", "bad");
+        assertThat(server.answer(rollback + " --dry-run --values", () -> {}, "").out())
+                .contains("secret");
+        assertThat(server.answer(rollback, () -> {}, "").out())
+                .contains("job/a", "rolled back 1 key")
+                .doesNotContain("secret");
+    }
+
+    @Test
+    void rollbackOfFilesSelectsOnlyTheDirectory() {
+        put("files/webhooks/secret", "leaked");
+        long good = put("files/web/site", "good");
+        put("files/web/site", "bad");
+        put("files/webhooks/secret", "rotated");
+        ok("rollback --files --prefix files/web --yes --to " + good);
+        assertThat(value("files/web/site")).isEqualTo("good");
+        assertThat(value("files/webhooks/secret")).isEqualTo("rotated");
+    }
+
+    @Test
+    void rollbackChangesKeysBesideTheDirectoryOnlyAfterAQuestionThatNamesOne() {
+        put("near/webhooks/secret", "leaked");
+        put("near/web", "good");
+        String rollback = "rollback --prefix near/web --to " + put("near/web/site", "good");
+        put("near/web", "bad");
+        put("near/web/site", "bad");
+        assertThat(ok(rollback + " --yes")).contains("rolled back 2 keys");
+
+        client.delete("near/webhooks/secret");
+        long revision = put("near/web/site", "bad");
+        Run rejected = server.run(rollback + " --yes");
+        assertThat(rejected.exit()).isEqualTo(4);
+        assertThat(rejected.err()).contains("ambiguous", "'near/webhooks/secret'", "--prefix near/web/");
+        assertThat(server.revision()).isEqualTo(revision);
+
+        assertThat(server.answer(rollback, () -> {}, "y\n").err()).contains("including 'near/webhooks/secret'");
+        assertThat(value("near/webhooks/secret")).isEqualTo("leaked");
+    }
+
+    @Test
+    void rollbackAcceptsAPrefixThatEndsInASeparatorUnlessItAlsoNamesADirectory() {
+        String rollback = "rollback --prefix session- --yes --to " + put("session-1", "good");
+        put("session-1", "bad");
+        assertThat(ok(rollback)).contains("rolled back 1 key");
+
+        rollback = "rollback --prefix session- --yes --to " + put("session-/a", "good");
+        client.delete("session-/a");
+        put("session-1", "new");
+        assertThat(server.run(rollback).err()).contains("ambiguous");
+        assertThat(value("session-1")).isEqualTo("new");
+    }
+
+    @Test
     void aDiffShowsChangedLinesAndEscapesControlCharacters() {
         put("diff/changed", "a\nb\nc\nd\ne\nf");
         put("diff/gone", "x");

@@ -38,6 +38,10 @@ final class ImportFileTest {
     private final FileOptions options = new FileOptions();
     private final List<String> warnings = new ArrayList<>();
 
+    ImportFileTest() {
+        options.leased = LeasePolicy.SKIP; // The samples have leased keys.
+    }
+
     private Map<String, String> load(byte[] bytes) throws IOException {
         Map<String, String> entries = new TreeMap<>();
         try (ImportFile file =

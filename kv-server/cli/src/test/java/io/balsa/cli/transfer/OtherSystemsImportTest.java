@@ -60,9 +60,10 @@ final class OtherSystemsImportTest {
         run(etcdctl + " put app/worker 7 --lease " + lease, "");
         String get = etcdctl + " get app/ --prefix -w json";
         try (TransferServer balsa = new TransferServer(directory.resolve("balsa"))) {
-            balsa.load(run(get + " --limit 2", "")).failed(2, "--limit");
-            balsa.load(run(get + " --keys-only", "")).failed(2, "--keys-only");
-            assertThat(balsa.load(run(get, "")).succeeded().err()).contains("skipping 1 key with a lease");
+            balsa.load(run(get + " --limit 2", ""), "--leased=skip").failed(2, "--limit");
+            balsa.load(run(get + " --keys-only", ""), "--leased=skip").failed(2, "--keys-only");
+            assertThat(balsa.load(run(get, ""), "--leased=skip").succeeded().err())
+                    .contains("skipping 1 key with a lease");
             assertThat(balsa.contents()).isEqualTo(DATA);
             assertThat(balsa.load(run(get + " --order DESCEND", ""), "--leased", "1h")
                             .succeeded()
@@ -88,9 +89,13 @@ final class OtherSystemsImportTest {
                         .toURL()
                         .openStream()) {
             String whileLocked = run("consul lock -shell=false" + address + " job consul kv export" + address, "");
-            assertThat(balsa.load(whileLocked).succeeded().err()).contains("skipping 1 key with a lease");
+            assertThat(balsa.load(whileLocked, "--leased=skip").succeeded().err())
+                    .contains("skipping 1 key with a lease");
             assertThat(balsa.contents()).isEqualTo(DATA);
-            assertThat(balsa.load(api.readAllBytes()).succeeded().out()).contains("0 created", "3 unchanged");
+            assertThat(balsa.load(api.readAllBytes(), "--leased=skip")
+                            .succeeded()
+                            .out())
+                    .contains("0 created", "3 unchanged");
         }
     }
 

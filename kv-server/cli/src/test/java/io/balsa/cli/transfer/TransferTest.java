@@ -110,7 +110,8 @@ final class TransferTest {
 
     @Test
     void recordedEtcdAndConsulOutputIsImportedAndExportedInTheDocumentedFormat() {
-        Result etcd = server.load(Samples.read("etcd.json"), "-o", "json").succeeded();
+        Result etcd = server.load(Samples.read("etcd.json"), "--leased=skip", "-o", "json")
+                .succeeded();
         assertThat(etcd.out())
                 .isEqualTo("{\"format\":\"etcd\",\"dryRun\":false,\"created\":4,\"overwritten\":0,\"unchanged\":0,"
                         + "\"skipped\":1,\"conflicts\":0}\n");
@@ -213,7 +214,7 @@ final class TransferTest {
     }
 
     @Test
-    void importSkipsLeasedKeysUnlessToldToMakeThemPermanentOrGiveThemATtl() {
+    void importRejectsLeasedKeysUnlessToldWhatToDoWithThem() {
         server.client.put("worker", "7", CallOption.ttl(Duration.ofHours(1)));
         Result export = server.balsa("export").succeeded();
         assertThat(export.err()).contains("1 with a lease");
@@ -222,7 +223,11 @@ final class TransferTest {
                 .contains("removed the lease of 1 key");
         server.clear();
 
-        assertThat(server.load(export.out()).succeeded().err()).contains("skipping 1 key with a lease");
+        server.load(line("a", "x") + line("b", "x").replace("}", ",\"lease\":7}"))
+                .failed(2, "key 'b'", "--leased 10m", "--leased permanent", "--leased skip");
+        server.load(export.out(), "--prefix", "other/").succeeded();
+        assertThat(server.load(export.out(), "--leased", "skip").succeeded().err())
+                .contains("skipping 1 key with a lease");
         for (String invalid : List.of("0s", "999ms", "366d", "forever")) {
             server.load(export.out(), "--leased", invalid).failed(2, "between 1s and 365d");
         }
@@ -262,8 +267,10 @@ final class TransferTest {
                 .hasSameSizeAs(live)
                 .containsSequence(live.subList(0, live.size() - 1))
                 .endsWith("{\"balsa\":\"end\",\"keys\":6,\"revision\":" + revision + "}");
-        server.load(server.balsa("export", "--backup", file("backup"), "--prefix", "app/")
-                        .out())
+        server.load(
+                        server.balsa("export", "--backup", file("backup"), "--prefix", "app/")
+                                .out(),
+                        "--leased=skip")
                 .succeeded();
         assertThat(server.contents())
                 .hasSize(5)
@@ -337,7 +344,7 @@ final class TransferTest {
     void backupsOfReleasedVersionsCanBeExported() throws IOException {
         for (String release : Releases.with("all.backup")) {
             String backup = Releases.folder(release).resolve("all.backup").toString();
-            server.load(server.balsa("export", "--backup", backup).succeeded().out())
+            server.load(server.balsa("export", "--backup", backup).succeeded().out(), "--leased=skip")
                     .succeeded();
             assertThat(server.contents()).isNotEmpty();
             server.clear();

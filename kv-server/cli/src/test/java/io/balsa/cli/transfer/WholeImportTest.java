@@ -3,11 +3,13 @@ package io.balsa.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.plan.Markers;
+import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Txn;
 import io.balsa.testkit.LocalNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -49,6 +51,32 @@ final class WholeImportTest {
         assertThat(server.load(file(128, "2"), "--overwrite").succeeded().out())
                 .startsWith("28 created, 100 overwritten");
         assertThat(now()).isEqualTo(start + 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, --overwrite", "2, --overwrite", "129, --files", "129, --non-atomic"})
+    void importWritesOnlyWhileItsLockIsHeld(int keys, String option) {
+        String fence;
+        try (Held held = server.client.lock("job").ttl(Duration.ofHours(1)).acquire(Duration.ofMinutes(1))) {
+            fence = "--fence=job=" + held.fence();
+            server.load(file(keys, "1"), option, fence).succeeded();
+            assertThat(entries("c/", now())).hasSize(keys);
+            server.client.endLease(held.fence());
+        }
+        server.clear();
+        server.load(file(keys, "2"), option, fence).failed(3, "fence_lost");
+        assertThat(server.contents()).isEmpty();
+    }
+
+    @Test
+    void fencedImportRejectsTheStepsThatCannotBeFenced() {
+        long start = now();
+        String dump = "{\"header\":{\"revision\":5},\"kvs\":[{\"key\":\"YQ==\",\"value\":\"YQ==\"}]}";
+        server.load(dump, "--fence=job=1").failed(2, "--keep-revision", "--no-fence");
+        server.load(dump, "--fence=job=1", "--keep-revision").failed(3, "fence_lost");
+        server.balsa("import", server.url, "--target", server.url, "--fence=job=1")
+                .failed(2, "cannot be fenced", "--no-fence");
+        assertThat(now()).isEqualTo(start);
     }
 
     @Test

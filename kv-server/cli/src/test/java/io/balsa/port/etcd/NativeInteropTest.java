@@ -213,7 +213,7 @@ final class NativeInteropTest {
         Path export = directory.resolve("export");
         balsa(0, "export", "--prefix=leased/", export.toString());
         assertThat(Files.readString(export)).contains("\"lease\":" + Long.MIN_VALUE, "\"lease\":" + Long.MAX_VALUE);
-        assertThat(balsa(0, "import", export.toString())).contains("skipping 3 keys with a lease");
+        assertThat(balsa(0, "import", "--leased=skip", export.toString())).contains("skipping 3 keys with a lease");
         assertThat(balsa(0, "lease", "list")).contains(String.valueOf(Long.MAX_VALUE));
         assertThat(get("/v1/leases?cursor=" + (Long.MAX_VALUE - 1))).contains("\"lease\":" + Long.MAX_VALUE);
 

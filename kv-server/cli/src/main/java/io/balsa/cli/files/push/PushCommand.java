@@ -175,7 +175,7 @@ public final class PushCommand extends ClientCommand {
             throw new IOException("cancelled");
         }
         try {
-            writer.apply(this::warn);
+            writer.apply();
         } catch (BalsaException failure) {
             return failed(failure, writer, target);
         }

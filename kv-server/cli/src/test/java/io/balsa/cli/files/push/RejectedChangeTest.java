@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.cli.files.FilesServer;
 import io.balsa.cli.files.FilesServer.Run;
+import io.balsa.cli.plan.Markers;
+import io.balsa.cli.plan.WritePlan;
 import io.balsa.client.ListQuery;
 import io.balsa.client.SpaceQuotaException;
 import io.balsa.testkit.HttpProxy;
@@ -19,7 +21,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Large changes whose writes a proxy or a full store rejects. */
@@ -97,28 +98,39 @@ final class RejectedChangeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"rollback, true", "rollback, false", "push, true", "push, false"})
-    void changeThatOnlyDeletesWorksInAFullStore(String command, boolean wasInterrupted) throws Exception {
-        if (wasInterrupted) {
-            server.confirmAfter(() -> server.put("p/d99/file", "other"), "push", large)
-                    .exits(3);
-        } else {
-            server.start("push", large, "--yes").exits(0);
-        }
+    @ValueSource(strings = {"rollback", "push"})
+    void changeThatOnlyDeletesCompletesAnInterruptedOneInAFullStore(String command) throws Exception {
+        server.confirmAfter(() -> server.put("p/d99/file", "other"), "push", large)
+                .exits(3);
         fillStore();
-        Run undo;
-        if (command.equals("push")) {
-            undo = server.start("push", small, "--yes", "--prune");
-        } else if (wasInterrupted) {
-            undo = server.rollBack("p/", good);
-        } else {
-            server.rollBack("p/", good).exits(4).prints("add --non-atomic");
-            assertThat(keys()).hasSize(FILES + 1);
-            undo = server.rollBack("p/", good, "--non-atomic");
-        }
-        assertThat(undo.exits(0).err().contains("can see a part of these deletions"))
-                .isEqualTo(!wasInterrupted);
+        Run undo =
+                command.equals("push") ? server.start("push", small, "--yes", "--prune") : server.rollBack("p/", good);
+        undo.exits(0);
         assertThat(keys()).containsExactly("p/a");
+    }
+
+    @Test
+    void largeDeletionInAFullStoreNeedsANonAtomicRollback() throws Exception {
+        server.start("push", large, "--yes").exits(0);
+        fillStore();
+        server.start("push", small, "--yes", "--prune").exits(4).prints("nothing was pushed; free space");
+        server.rollBack("p/", good).exits(4).prints("--non-atomic");
+        assertThat(keys()).hasSize(FILES + 1);
+
+        assertThat(server.rollBack("p/", good, "--non-atomic").exits(0).err()).doesNotContain("wait for the last one");
+        assertThat(keys()).containsExactly("p/a");
+    }
+
+    /** These deletions would fit into one transaction, but not together with the root marker. */
+    @Test
+    void deletionThatTheMarkerOfAnotherChangeSplitsIsRejectedInAFullStore() throws Exception {
+        for (int i = 0; i < WritePlan.KEYS_MAX; i++) {
+            server.put("p/old/" + i, "1");
+        }
+        server.put(Markers.rootOf("p/").toString(), "p/");
+        fillStore();
+        server.start("push", small, "--yes", "--prune").exits(4).prints("the store is full");
+        assertThat(keys()).hasSize(WritePlan.KEYS_MAX + 2);
     }
 
     @Test
