@@ -2,7 +2,7 @@
 
 import { Refused, Silent, get } from './api.js';
 import { el, fill, rows, text } from './dom.js';
-import { duration, list, millis, time } from './format.js';
+import { duration, list, millis, number, time } from './format.js';
 import { currentText } from './live.js';
 
 const STEPS = [8, 100, 1000];
@@ -30,7 +30,10 @@ export function electionList(live) {
     elections = answer.elections;
     more.hidden = answer.elections.length < limit || step === STEPS.length - 1;
     const silent = answer.unreachable.map((server) => server.node);
-    text(missing, silent.length > 0 ? `This history may be incomplete because ${list(silent)} did not respond.` : '');
+    text(missing, [
+      more.hidden && answer.elections.length >= limit && `Showing the latest ${number(limit)} elections.`,
+      silent.length > 0 && `This history may be incomplete because ${list(silent)} did not respond.`,
+    ].filter(Boolean).join(' '));
     update(/** @type {Cluster} */ (now));
   }
 

@@ -31,7 +31,8 @@ export function feed(prefix, changed) {
       text(state, 'paused until this server can reach a leader');
     } else if (told.length > 0 || events.some((event) => event.type === 'progress')) {
       seen += told.length;
-      text(state, seen > 0 ? `${number(seen)} since you opened this view` : 'no changes yet');
+      const shown = seen > SHOWN_MAX ? `the latest ${SHOWN_MAX} of ` : '';
+      text(state, seen > 0 ? `${shown}${number(seen)} since you opened this view` : 'no changes yet');
     }
     if (told.length > 0) {
       items.prepend(...told.slice(-SHOWN_MAX).reverse().map((change) => entry(change, prefix)));

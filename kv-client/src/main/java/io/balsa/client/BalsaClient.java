@@ -1250,15 +1250,17 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
-     * Lists the locks that are currently held.
+     * Lists the locks that are currently held. Each page of 1,000 is a separate call with its own deadline, so a longer
+     * list is not a snapshot. It includes every lock that stays held meanwhile.
      *
      * @param prefix the prefix of the lock names, or an empty string for all locks
      * @param options overrides of the client's defaults for this call
-     * @return the holders of the first 1,000 locks, sorted by lock name
+     * @return the holders of all these locks, sorted by lock name
      * @throws NotAppliedException if the request fails
      */
     public List<Holder> locks(String prefix, CallOption... options) {
-        return calls.await(LockCalls.holders(prefix, resolve(options)));
+        CallOptions resolved = resolve(options);
+        return LockCalls.allHolders(cursor -> calls.await(LockCalls.holders(prefix, cursor, resolved)));
     }
 
     /**
@@ -1280,10 +1282,11 @@ public final class BalsaClient implements AutoCloseable {
      *
      * @param prefix the prefix of the lock names, or an empty string for all locks
      * @param options overrides of the client's defaults for this call
-     * @return a future that completes with the holders of the first 1,000 locks, sorted by lock name
+     * @return a future that completes with the holders of all these locks, sorted by lock name
      */
     public CompletableFuture<List<Holder>> locksAsync(String prefix, CallOption... options) {
-        return calls.start(LockCalls.holders(prefix, resolve(options)));
+        CallOptions resolved = resolve(options);
+        return LockCalls.allHoldersAsync(cursor -> calls.start(LockCalls.holders(prefix, cursor, resolved)));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.balsa.client.internal.request.KeyCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -60,6 +61,35 @@ final class LockTest {
         held.close();
         Await.until(() -> locks.queue().isEmpty());
         assertThat(lock.holder()).isEmpty();
+    }
+
+    private static FakeServer.Response page(String name, String end) {
+        String item = "{\"name\":\"" + name + "\",\"fence\":1,\"ttlMillis\":3000,\"remainingMillis\":1}";
+        return new FakeServer.Response(200, Map.of(), "{\"items\":[" + (name.isEmpty() ? "" : item) + "]," + end + "}");
+    }
+
+    @Test
+    void listOfLocksIncludesAllPages() {
+        server.script(request -> {
+            if (request.target().contains("cursor=second")) {
+                return page("", "\"more\":true,\"cursor\":\"third\"");
+            }
+            return request.target().contains("cursor=third")
+                    ? page("b", "\"more\":false")
+                    : page("a", "\"more\":true,\"cursor\":\"second\"");
+        });
+        assertThat(client.locks("")).extracting(Holder::name).containsExactly("a", "b");
+        assertThat(client.locksAsync("").join()).extracting(Holder::name).containsExactly("a", "b");
+    }
+
+    @Test
+    void listOfLocksFailsIfALaterPageFails() {
+        server.script(request -> request.target().contains("cursor=")
+                ? new FakeServer.Response(403, Map.of(), "{\"code\":\"forbidden\",\"outcome\":\"not_applied\"}")
+                : page("a", "\"more\":true,\"cursor\":\"second\""));
+        assertThatThrownBy(() -> client.locks("")).isInstanceOf(NotAppliedException.class);
+        assertThat(client.locksAsync("").handle((holders, failure) -> failure).join())
+                .isInstanceOf(NotAppliedException.class);
     }
 
     @Test

@@ -21,10 +21,13 @@ import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -123,10 +126,54 @@ public final class LockCalls {
         return Requests.read("lockInfo", Key.of(name), target, reply -> lock(name, reply), options);
     }
 
-    public static Call<List<Holder>> holders(String prefix, CallOptions options) {
-        Operation.Decoder<List<Holder>> decoder = reply ->
-                LockResponses.page(reply).items().stream().map(LockInfo::holder).toList();
-        return Requests.read("locks", null, listing(prefix).with("limit", 1_000), decoder, options);
+    /** Builds the call for a page of locks without their queues. */
+    public static Call<LockPage> holders(String prefix, @Nullable String cursor, CallOptions options) {
+        RequestTarget target = listing(prefix).with("limit", 1_000).with("cursor", cursor);
+        return Requests.read("locks", null, target, LockResponses::page, options);
+    }
+
+    /** Returns the holders of all pages. {@code fetch} returns the page at a cursor, which is null for the first. */
+    public static List<Holder> allHolders(Function<@Nullable String, LockPage> fetch) {
+        List<Holder> holders = new ArrayList<>();
+        String cursor = null;
+        do {
+            LockPage page = fetch.apply(cursor);
+            page.items().forEach(lock -> holders.add(lock.holder()));
+            cursor = page.cursor();
+        } while (cursor != null);
+        return List.copyOf(holders);
+    }
+
+    /** Asynchronous version of {@link #allHolders}. Cancelling its result cancels the page in flight. */
+    public static CompletableFuture<List<Holder>> allHoldersAsync(
+            Function<@Nullable String, CompletableFuture<LockPage>> fetch) {
+        CompletableFuture<List<Holder>> all = new CompletableFuture<>();
+        collect(fetch.apply(null), fetch, new ArrayList<>(), all);
+        return all;
+    }
+
+    private static void collect(
+            CompletableFuture<LockPage> next,
+            Function<@Nullable String, CompletableFuture<LockPage>> fetch,
+            List<Holder> holders,
+            CompletableFuture<List<Holder>> all) {
+        var unused = all.whenComplete((result, failure) -> next.cancel(false));
+        var unusedToo = next.whenComplete((page, failure) -> {
+            if (failure != null) {
+                all.completeExceptionally(failure);
+                return;
+            }
+            try {
+                page.items().forEach(lock -> holders.add(lock.holder()));
+                if (page.cursor() == null) {
+                    all.complete(List.copyOf(holders));
+                } else if (!all.isDone()) {
+                    collect(fetch.apply(page.cursor()), fetch, holders, all);
+                }
+            } catch (RuntimeException | Error thrown) {
+                all.completeExceptionally(thrown);
+            }
+        });
     }
 
     public static Call<LockPage> list(String prefix, @Nullable String cursor, CallOptions options) {

@@ -40,7 +40,7 @@ final class ResponsesFuzzTest implements FuzzTest {
             LeaseCalls.info(1, OPTIONS).operation().decoder(),
             LockCalls.LockResponse::read,
             LockCalls.holder("a", OPTIONS).operation().decoder(),
-            LockCalls.holders("a", OPTIONS).operation().decoder(),
+            LockCalls.holders("a", null, OPTIONS).operation().decoder(),
             AccessResponses::status,
             AccessResponses::enabled,
             reply -> AccessResponses.token(reply, "app"),

@@ -64,6 +64,9 @@ public final class ElectionsCommand extends ClusterCommand {
         } else {
             table(out(), response);
         }
+        if (response.elections().size() == limit && !line().getParseResult().hasMatchedOption("--limit")) {
+            report("showing the latest " + limit + " elections; use --limit for earlier ones");
+        }
         for (Elections.Unreachable missing : response.unreachable()) {
             report(missing.node() + " could not be queried: " + missing.reason());
         }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Collections;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -119,6 +120,17 @@ final class ClusterCommandsTest {
         assertThat(terminal.out()).hasLineCount(1).contains("\"voter\":\"n3\"").contains("\"leaderlessMillis\":187");
         terminal.problem(404, "not_found", "not_applied");
         assertThat(terminal.run("elections", "9")).isEqualTo(1);
+    }
+
+    @Test
+    void electionsCommandReportsThatItsDefaultLimitWasReached() {
+        String election = "{\"term\":8,\"at\":\"2026-01-02T03:04:05Z\",\"trigger\":\"pause\",\"explanation\":\"\"}";
+        String elections = String.join(",", Collections.nCopies(20, election));
+        terminal.respond(200, "{\"elections\":[" + elections + "],\"unreachable\":[]}");
+        assertThat(terminal.run("elections", "--limit", "20")).isZero();
+        assertThat(terminal.err()).isEmpty();
+        assertThat(terminal.run("elections")).isZero();
+        assertThat(terminal.err()).contains("latest 20 elections", "--limit");
     }
 
     @Test
