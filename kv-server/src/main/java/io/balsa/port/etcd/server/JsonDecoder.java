@@ -1,6 +1,5 @@
 package io.balsa.port.etcd.server;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.balsa.port.etcd.rpc.Errors;
@@ -8,6 +7,7 @@ import io.balsa.port.etcd.rpc.RpcError;
 import io.balsa.port.etcd.rpc.RpcException;
 import io.balsa.port.etcd.rpc.StatusCode;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -54,15 +54,15 @@ final class JsonDecoder implements RequestDecoder {
     @SuppressWarnings("unchecked") // A message's builder builds that message's type.
     public <Q extends Message> Q parse(ByteBuffer message, Q prototype) {
         Message.Builder builder = prototype.newBuilderForType();
+        String json = new String(
+                message.array(),
+                message.arrayOffset() + message.position(),
+                message.remaining(),
+                StandardCharsets.UTF_8);
         try {
-            PARSER.merge(
-                    new String(
-                            message.array(),
-                            message.arrayOffset() + message.position(),
-                            message.remaining(),
-                            StandardCharsets.UTF_8),
-                    builder);
-        } catch (InvalidProtocolBufferException | IllegalArgumentException invalid) {
+            PARSER.merge(json, builder);
+            JsonEnums.check(json, prototype.getDescriptorForType());
+        } catch (IOException | IllegalArgumentException invalid) {
             throw new RpcException(malformed(String.valueOf(invalid.getMessage())));
         }
         return (Q) builder.build();

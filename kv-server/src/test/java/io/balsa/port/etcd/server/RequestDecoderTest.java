@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.balsa.etcd.proto.Compare;
 import io.balsa.etcd.proto.RequestOp;
 import io.balsa.etcd.proto.TxnRequest;
 import io.balsa.port.etcd.Messages;
@@ -17,6 +18,8 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A request of a legal size must not become a far larger graph of objects. */
 final class RequestDecoderTest {
@@ -59,6 +62,30 @@ final class RequestDecoderTest {
                             RpcException.class,
                             failure -> assertThat(failure.error()).isEqualTo(Errors.TOO_MANY_OPERATIONS));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'compare':[{'target':'value'}]}",
+                "{'unknown':{},'compare':[{'target':'VALUE'},{'result':'=='}]}",
+                "{'compare':[{'target':true}]}",
+                "{'compare':[{'target':1.5}]}",
+                "{'success':[{'request_txn':{'failure':[{'requestRange':{'sortOrder':'DESC'}}]}}]}"
+            })
+    void unknownEnumValueInJsonIsRejected(String text) {
+        assertThatThrownBy(() -> json(text.replace('\'', '"')))
+                .isInstanceOf(RpcException.class)
+                .hasMessageContaining("invalid JSON request")
+                .hasMessageContaining("expected one of");
+    }
+
+    @Test
+    void jsonMayHaveUnknownFieldsAndEnumNumbers() {
+        String text = "{'target':'x','compare':[{'target':3,'other':{'target':'x'}},{'target':'VALUE','result':null}]}";
+        assertThat(json(text.replace('\'', '"')).getCompareList())
+                .extracting(Compare::getTarget)
+                .containsExactly(Compare.CompareTarget.VALUE, Compare.CompareTarget.VALUE);
     }
 
     @Test
