@@ -1,6 +1,7 @@
 package io.balsa.spring;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.spring.internal.config.RefreshedJobs;
 import io.balsa.spring.internal.election.Candidacies;
 import io.balsa.spring.internal.election.TransactionGuard;
 import io.balsa.spring.internal.job.JobMetrics;
@@ -12,10 +13,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -87,6 +90,15 @@ class ElectionConfiguration {
         @Bean
         JobMetrics balsaJobMetrics(JobRegistry jobs) {
             return new JobMetrics(jobs);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(RefreshScopeRefreshedEvent.class)
+    static class Refreshes {
+        @Bean
+        RefreshedJobs balsaRefreshedJobs(ConfigurableListableBeanFactory beans, LeaderOnlyPostProcessor jobs) {
+            return new RefreshedJobs(beans, jobs::beanNames);
         }
     }
 

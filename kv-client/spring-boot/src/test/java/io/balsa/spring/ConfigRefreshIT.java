@@ -36,6 +36,7 @@ import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** The refresh of beans by {@code spring-cloud-context} after an imported file has changed. */
@@ -180,6 +181,27 @@ class ConfigRefreshIT {
             assertThat(gained.held().isAlive()).isTrue();
             assertThat(details(instance)).doesNotContain("problems");
             assertThat(warnings.messages).noneMatch(message -> message.contains("is blocked"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void jobOfARefreshedBeanKeepsRunningWithoutAnImport(boolean refreshesAll, TestCluster cluster) {
+        List<String> properties = List.of(
+                "balsa.endpoints=" + String.join(",", cluster.urls()), "election=" + files.prefix, "db.host=db1");
+        try (Instance instance = new Instance(properties, Beans.class, probe)) {
+            eventually(() -> probe.reported.equals("db1:null"));
+            instance.context
+                    .getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("changed", Map.of("db.port", "6432")));
+            var scope = instance.context.getBean(org.springframework.cloud.context.scope.refresh.RefreshScope.class);
+            if (refreshesAll) {
+                scope.refreshAll();
+            } else {
+                scope.refresh("report");
+            }
+            eventually(() -> probe.reported.equals("db1:6432"));
         }
     }
 

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.ssl.SslBundle;
@@ -169,6 +171,19 @@ class TlsIT {
             instance.context.getBean(SslBundleRegistry.class).updateBundle("anonymous", complete);
             eventually(() -> instance.resolve("${host:none}").equals("db1"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"enabled-protocols=TLSv1.3", "ciphers=TLS_AES_256_GCM_SHA384"})
+    void bundleWithOptionsFailsAtStartup(String option) {
+        List<String> bundle = List.of(
+                "balsa.tls.bundle=strict",
+                "spring.ssl.bundle.pem.strict.truststore.certificate=" + certificate.toUri(),
+                "spring.ssl.bundle.pem.strict.options." + option);
+        assertThatThrownBy(() -> start(bundle).close()).hasStackTraceContaining("a bundle without options");
+        assertThatThrownBy(() ->
+                        start(bundle, "spring.config.import=optional:balsa:tls").close())
+                .hasStackTraceContaining("a bundle without options");
     }
 
     @Test

@@ -29,11 +29,12 @@ import org.springframework.core.env.PropertySource;
 
 /**
  * Hands a version over to Spring Cloud's refresh, which runs the post-processors on a copy of the environment, and takes
- * over its sources. Only this class and {@link RemovedValues} refer to the optional {@code spring-cloud-context}.
+ * over its sources. Only this class, {@link RemovedValues} and {@link RefreshedJobs} refer to the optional
+ * {@code spring-cloud-context}.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> {
-    private static final String SCOPE = "refresh";
+    static final String SCOPE = "refresh";
 
     private final ConfigurableApplicationContext context;
     private final ContextRefresher refresher;
@@ -125,7 +126,7 @@ final class CloudRefresh implements ApplicationListener<EnvironmentChangeEvent> 
         List<Runnable> steps = new ArrayList<>();
         steps.add(isUnsuitable ? () -> switchTo(version) : () -> handOver(version));
         steps.add(() -> context.getBean(RefreshScope.class).refreshAll());
-        // Spring Cloud would recreate a bean only on its next use, and its scheduled methods would stop until then.
+        // Spring Cloud would recreate a bean only on its next use, too late to revert a version that the bean rejects.
         for (String name : context.getBeanDefinitionNames()) {
             BeanDefinition definition = context.getBeanFactory().getBeanDefinition(name);
             if (SCOPE.equals(definition.getScope()) && !definition.isLazyInit()) {

@@ -11,6 +11,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -49,6 +50,8 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
 
     /** The evaluated election names, because an expression cannot refer to beans during shutdown. */
     private final Map<String, String> electionsByText = new ConcurrentHashMap<>();
+
+    private final Set<String> beanNames = ConcurrentHashMap.newKeySet();
 
     /** Looked up when the first annotated bean is processed, because a lookup during shutdown could fail. */
     private volatile @Nullable JobRegistry registry;
@@ -93,6 +96,11 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
         jobsByTarget.remove(target(bean));
     }
 
+    /** Returns the names of the beans that have had jobs, including those that have been destroyed. */
+    public Set<String> beanNames() {
+        return Set.copyOf(beanNames);
+    }
+
     JobRegistry registry() {
         return Objects.requireNonNull(registry);
     }
@@ -135,6 +143,7 @@ public final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvis
             jobs.put(method, found.register(election, name, annotation.catchUp(), timeout(annotation), defaultName));
         });
         jobsByTarget.put(target(bean), jobs);
+        beanNames.add(beanName);
         return super.postProcessAfterInitialization(bean, beanName);
     }
 

@@ -66,10 +66,20 @@ public record ClientSettings(
 
     /** Returns the current context of a bundle, which Spring Boot may reload. */
     private static Supplier<SSLContext> follow(SslBundles all, String name) {
-        AtomicReference<SSLContext> context =
-                new AtomicReference<>(all.getBundle(name).createSslContext());
-        all.addBundleUpdateHandler(name, updated -> context.set(updated.createSslContext()));
+        AtomicReference<SSLContext> context = new AtomicReference<>(contextOf(all.getBundle(name), name));
+        all.addBundleUpdateHandler(name, updated -> context.set(contextOf(updated, name)));
         return () -> Objects.requireNonNull(context.get());
+    }
+
+    /** An {@link SSLContext} does not carry a bundle's options, so the client would allow what they forbid. */
+    private static SSLContext contextOf(SslBundle bundle, String name) {
+        Assert.isTrue(
+                !bundle.getOptions().isSpecified(),
+                () -> "Balsa's client cannot apply the options of the SSL bundle '" + name
+                        + "'. Set balsa.tls.bundle to"
+                        + " a bundle without options, and restrict protocols and ciphers with the security property"
+                        + " jdk.tls.disabledAlgorithms");
+        return bundle.createSslContext();
     }
 
     private static SSLContext load(BalsaProperties.Tls tls) {
