@@ -82,7 +82,7 @@ abstract class LockedCommand extends ClusterCommand {
             supervisor = new Supervisor(ttl, this::printError);
         } catch (IOException unsupported) {
             try (output) {
-                printError("the command was not started, because balsa could not stop it after losing the lock: "
+                output.print("the command was not started, because balsa could not stop it after losing the lock: "
                         + unsupported.getMessage());
             }
             return ExitCodes.BALSA_FAILED;
