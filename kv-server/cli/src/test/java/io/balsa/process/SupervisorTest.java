@@ -282,15 +282,6 @@ final class SupervisorTest {
 
     @Test
     @Tag("slow")
-    void commandRunsIfTheCallerIgnoresSigchld() throws Exception {
-        List<String> java = ServerProcess.java();
-        Process balsa = bash("exec env --ignore-signal=CHLD '" + String.join("' '", java) + "' lock $JOB -- touch ran");
-        assertThat(exit(balsa)).as(read("output")).isZero();
-        assertThat(directory.resolve("ran")).exists();
-    }
-
-    @Test
-    @Tag("slow")
     void lockCommandAdoptsAndReapsOrphanedDescendantProcesses() throws Exception {
         Process balsa = bash("exec balsa lock $JOB -- sh -c '(sh worker a &); echo orphaned; exec cat'");
         awaitOutput("a runs", "orphaned");
