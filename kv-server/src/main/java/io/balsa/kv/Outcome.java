@@ -94,7 +94,7 @@ public sealed interface Outcome {
     /** Nothing changed: this idempotency key was used for another command. */
     record IdempotencyKeyReused(long revision) implements Outcome {}
 
-    /** Nothing changed, but an earlier attempt with this {@link WriteId} may have been applied. */
+    /** Nothing changed, but an earlier attempt with this {@link WriteId} or idempotency key may have been applied. */
     record Forgotten(long revision) implements Outcome {}
 
     /**

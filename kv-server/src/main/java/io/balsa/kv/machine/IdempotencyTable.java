@@ -4,12 +4,14 @@ import io.balsa.kv.Command;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.IdempotencyLookup;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.TxnResult;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.codec.OutcomeCodec;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,6 +180,36 @@ final class IdempotencyTable {
             bytes -= ByteBuffer.wrap(order).getInt();
             oldestSequence++;
         }
+    }
+
+    /** Returns a record for a backup. If its outcome contains a value, a retry gets {@link Outcome.Forgotten} instead. */
+    static byte[] withoutValues(byte[] record) {
+        Outcome outcome = new Attempt(record).outcome();
+        boolean hasValues = switch (outcome) {
+            case Outcome.Written written -> written.previous() != null;
+            case Outcome.Deleted deleted -> deleted.previous() != null;
+            case Outcome.Transacted transacted -> hasValues(transacted.results());
+            case Outcome.LockHeld held -> held.value().hasRemaining();
+            default -> false;
+        };
+        if (!hasValues) {
+            return record;
+        }
+        byte[] forgotten = OutcomeCodec.toBytes(new Outcome.Forgotten(outcome.revision()));
+        return ByteBuffer.allocate(OUTCOME_AT + forgotten.length)
+                .put(record, 0, OUTCOME_AT)
+                .put(forgotten)
+                .array();
+    }
+
+    private static boolean hasValues(List<TxnResult> results) {
+        return results.stream().anyMatch(result -> switch (result) {
+            case TxnResult.Found found -> found.keyValue() != null;
+            case TxnResult.Updated updated -> updated.previous() != null;
+            case TxnResult.Range range -> !range.items().isEmpty();
+            case TxnResult.Nested nested -> hasValues(nested.results());
+            case TxnResult.Written _, TxnResult.Deleted _, TxnResult.Incremented _ -> false;
+        });
     }
 
     /** The first use of an idempotency key, as it is stored. */

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *   revoked tokens     09 | SHA-256:32           empty; a deleted token of the user operator
  *   history blocks     0a | number:8 | last revision:8 | clock:8 | length:8      changes (RecordedChange), in order
  *   history slots      0b | slot:1               number of the block:8 | one change
+ *   history rules      0b | fb                   empty; present while the rules of command version 12 apply
  *   history overhead   0b | fc                   revision after which tombstones count:8 | their size:8
  *   history times      0b | fd                   first revision:8 | its time:8 | last stamp:8 | last mark:8 | marks:8
  *                      0b | fe | revision:8      a mark (HistoryTimes): milliseconds since the epoch:8
@@ -110,6 +111,9 @@ public final class Tables {
     /** Present from command version 8 on. It lies inside a history table for the same reason as {@link #HISTORY_FREEZE}. */
     static final byte[] HISTORY_OVERHEAD = {HISTORY_SLOTS, (byte) 0xfc};
 
+    /** Present from command version 12 on. A restore lowers the version, and removes this record with the history. */
+    static final byte[] HISTORY_RULES = {HISTORY_SLOTS, (byte) 0xfb};
+
     private static final byte HISTORY_MARK = (byte) 0xfe;
 
     /** Separates the user from the idempotency key. This byte never occurs in UTF-8. */
@@ -117,6 +121,9 @@ public final class Tables {
 
     /** A flag in the stored createRevision, set if the record includes a lease ID. */
     private static final long IS_LEASED = Long.MIN_VALUE;
+
+    /** A flag in the stored version, set only in history; see {@link #unrecorded}. */
+    private static final long IS_UNRECORDED = Long.MIN_VALUE;
 
     private static final int CREATE_REVISION_AT = 0;
     private static final int MOD_REVISION_AT = 8;
@@ -179,7 +186,25 @@ public final class Tables {
     }
 
     static long version(byte[] keyValueRecord) {
-        return number(keyValueRecord, VERSION_AT);
+        return number(keyValueRecord, VERSION_AT) & ~IS_UNRECORDED;
+    }
+
+    /**
+     * Returns what history keeps of a record whose value it cannot hold: the metadata with a flag, followed by the revision
+     * that replaced or deleted the value.
+     *
+     * @param head at least the record's metadata
+     */
+    static byte[] unrecorded(byte[] head, long replacedAt) {
+        int valueAt = valueAt(head);
+        byte[] record = Arrays.copyOf(head, valueAt + Long.BYTES);
+        LONGS.set(record, VERSION_AT, version(head) | IS_UNRECORDED);
+        LONGS.set(record, valueAt, replacedAt);
+        return record;
+    }
+
+    static boolean isUnrecorded(byte[] bytes, int recordAt) {
+        return bytes[recordAt + VERSION_AT] < 0;
     }
 
     static int valueBytes(byte[] keyValueRecord) {
@@ -190,8 +215,15 @@ public final class Tables {
         return keyValueRecord[0] < 0 ? VALUE_AT + 8 : VALUE_AT;
     }
 
-    /** Decodes a key's record. The value is a view, which is safe because stored records are never modified. */
+    /**
+     * Decodes a key's record. The value is a view, which is safe because stored records are never modified.
+     *
+     * @throws UnrecordedValueException if the value is requested, but the record is {@link #unrecorded}
+     */
     static KeyValue keyValue(Key key, byte[] record, boolean withValue) {
+        if (withValue && isUnrecorded(record, 0)) {
+            throw new UnrecordedValueException(number(record, valueAt(record)));
+        }
         ByteBuffer value = ByteBuffer.wrap(record, valueAt(record), withValue ? valueBytes(record) : 0)
                 .slice()
                 .asReadOnlyBuffer();
@@ -215,6 +247,10 @@ public final class Tables {
 
     static byte[] idempotencyRecord(byte[] id) {
         return prefixed(IDEMPOTENCY, id, id.length);
+    }
+
+    static boolean isIdempotencyRecord(byte[] key) {
+        return key[0] == IDEMPOTENCY;
     }
 
     static byte[] idempotencyOrderRecord(long sequence) {
@@ -348,6 +384,14 @@ public final class Tables {
 
     static byte[] historySlotRecord(int slot) {
         return new byte[] {HISTORY_SLOTS, (byte) slot};
+    }
+
+    static boolean isHistoryBlock(byte[] key) {
+        return key[0] == HISTORY_BLOCKS;
+    }
+
+    static boolean isHistorySlot(byte[] key) {
+        return key[0] == HISTORY_SLOTS && key[1] >= 0;
     }
 
     static byte[] historyMarkRecord(long revision) {

@@ -217,6 +217,11 @@ public final class Watch {
         return compactedAtStart;
     }
 
+    /** Returns whether a compaction has withdrawn the value that a change replaced. It covers its own revision's too. */
+    public boolean hasCompactedPrevious(WatchEvent change) {
+        return change.revision() <= compactedAtStart;
+    }
+
     /** Stops delivery. Idempotent. */
     public void close() {
         loop.close(this);

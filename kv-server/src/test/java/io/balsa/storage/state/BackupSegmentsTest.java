@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.IdempotencyKey;
 import io.balsa.kv.Key;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
+import io.balsa.kv.Query;
+import io.balsa.kv.TxnOperation;
 import io.balsa.kv.WriteId;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
@@ -172,6 +175,37 @@ final class BackupSegmentsTest {
             KvStateMachine machine = new KvStateMachine(state);
             assertThat(apply(machine, inSession)).isInstanceOf(Outcome.Forgotten.class);
             assertThat(apply(machine, withKey)).isEqualTo(stored);
+        }
+    }
+
+    @Test
+    void backupHasNoOldValueFromHistoryOrFromTheResultOfAnIdempotencyKey() throws Exception {
+        Command delete = new Command.Idempotent(
+                new IdempotencyKey("delete"), new Command.Delete(Key.of("k"), Precondition.NONE, true));
+        Command read = new Command.Idempotent(
+                new IdempotencyKey("read"),
+                new Command.Txn(List.of(), List.of(new TxnOperation.Get(Key.of("k"))), List.of()));
+        try (BufferedState state = open("state")) {
+            KvStateMachine machine = new KvStateMachine(state);
+            apply(machine, new HistoryCommand.Enable(0, 0));
+            apply(machine, put("secret in a block"));
+            apply(machine, read);
+            apply(machine, delete);
+            apply(machine, new HistoryCommand.Compact(Query.At.NOW));
+            apply(machine, put("secret in a slot"));
+            apply(machine, put("live"));
+            state.checkpoint();
+            assertThat(restore(state.openBackup(TRANSFER, 0), () -> {}))
+                    .anyMatch(record -> record.contains("live"))
+                    .noneMatch(record -> record.contains("secret"));
+        }
+        try (BufferedState state = open("restored")) {
+            KvStateMachine machine = new KvStateMachine(state);
+            machine.resetForNewCluster(100, true, state::checkpoint);
+            assertThat(machine.stateHash()).isEqualTo(StateHash.of(state));
+            assertThat(machine.history().isEnabled()).isTrue();
+            assertThat(apply(machine, delete)).isInstanceOf(Outcome.Forgotten.class);
+            assertThat(apply(machine, read)).isInstanceOf(Outcome.Forgotten.class);
         }
     }
 

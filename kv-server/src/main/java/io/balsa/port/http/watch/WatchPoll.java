@@ -71,7 +71,9 @@ final class WatchPoll implements Watcher {
 
     @Override
     public void changed(WatchEvent change, boolean more) {
-        ByteBuffer event = encoder.change(change, false, more, previous && bytes < BYTES_WITH_PREVIOUS_MAX);
+        boolean withPrevious =
+                previous && bytes < BYTES_WITH_PREVIOUS_MAX && watch != null && !watch.hasCompactedPrevious(change);
+        ByteBuffer event = encoder.change(change, false, more, withPrevious);
         events.add(event);
         bytes += event.remaining();
     }

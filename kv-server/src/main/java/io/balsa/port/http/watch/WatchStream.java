@@ -121,7 +121,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
 
     @Override
     public void changed(WatchEvent change, boolean more) {
-        write(encoder.change(change, asEvents, more, previous));
+        write(encoder.change(change, asEvents, more, previous && watch != null && !watch.hasCompactedPrevious(change)));
     }
 
     @Override

@@ -240,6 +240,23 @@ class HistoryContractTest {
     }
 
     @Test
+    void compactionWithdrawsTheValueThatItsOwnRevisionReplaced() {
+        put("w", "secret");
+        long replaced = put("w", "new");
+        compact("\"now\"");
+        put("w", "newer");
+        String watch = "/v1/watch?key=w&previous&from=" + replaced;
+
+        assertThat(server.get(watch + "&wait=20s").text()).contains("\"new\"").doesNotContain("secret");
+        try (EventReader stream = new EventReader(server, watch)) {
+            assertThat(Objects.requireNonNull(stream.next()).data().has("previous"))
+                    .isFalse();
+            assertThat(Objects.requireNonNull(stream.next()).data().has("previous"))
+                    .isTrue();
+        }
+    }
+
+    @Test
     void longPollOmitsPreviousValuesBeyondItsSizeLimit() {
         for (int i = 0; i < 5; i++) {
             put("large/" + i, "v".repeat(800_000));
