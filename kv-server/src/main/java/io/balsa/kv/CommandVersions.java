@@ -78,13 +78,19 @@ public final class CommandVersions {
     public static final int TXN_LOCKS = 11;
 
     /**
+     * History records a write that is too large without its previous values, instead of discarding all earlier changes.
+     * No command has this version: the rule applies once the membership requires it.
+     */
+    public static final int UNRECORDED_VALUES = 12;
+
+    /**
      * The version that every server supports. A cluster starts at {@link #INITIAL}, or at the version of its stored data,
      * and its first leader raises it to this one.
      */
     public static final int FLOOR = 10;
 
     /** The newest version that this build supports. */
-    public static final int NEWEST = 11;
+    public static final int NEWEST = 12;
 
     private CommandVersions() {}
 }

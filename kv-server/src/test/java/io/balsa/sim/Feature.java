@@ -62,7 +62,10 @@ enum Feature {
     COMBINED_RENEWALS,
 
     /** Readers and writers whose transactions test locks and counts; see {@link PermitWorkload}. */
-    PERMITS;
+    PERMITS,
+
+    /** The servers come to support command version 12, with which history leaves values unrecorded. */
+    UNRECORDED_VALUES;
 
     static final Set<Feature> ALL = Set.of(values());
 }

@@ -218,7 +218,13 @@ final class HistoryClients {
             QueryResult.Changes changes = (QueryResult.Changes) result;
             for (Change change : changes.items()) {
                 KeyValue now = change.current();
-                check(change.previous(), now == null ? keys.remove(change.key()) : keys.put(change.key(), now));
+                KeyValue previous = now == null ? keys.remove(change.key()) : keys.put(change.key(), now);
+                if (change.previousKnown()) {
+                    check(change.previous(), previous);
+                } else {
+                    require(!unlimited && previous != null, "HistoryIsKept", "%s lacks its previous value", change);
+                    simulation.count("unrecorded value replayed");
+                }
                 check(now, keyAt(change.key(), change.revision()));
                 if (now != null
                         && now.value().remaining() >= 1 << 10

@@ -1,11 +1,13 @@
 package io.balsa.sim;
 
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.kv.machine.Reference;
 import io.balsa.kv.machine.StateHash;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.Storage;
+import io.balsa.node.Transport;
 import io.balsa.node.VoterRecorder;
 import io.balsa.node.loop.Compaction;
 import io.balsa.node.loop.Input;
@@ -181,7 +183,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 raft,
                 machine,
                 new RaftLoop.Disk(disk, snapshots, new Compaction(simulation.faults.compaction), VoterRecorder.NONE),
-                this::send,
+                transport(),
                 watches::stateAdvanced,
                 new SimulatedObserver(simulation, this, journal),
                 new RaftLoop.Clocks(this::clockNanos, () -> simulation.wallClocks.millis(id)),
@@ -541,5 +543,23 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 simulation.committed.checkStateHash(this, running, index);
             }
         }
+    }
+
+    /** Returns a transport that reports command version 12 only after the first seconds, as in a rolling upgrade. */
+    private Transport transport() {
+        return new Transport() {
+            @Override
+            public void send(List<Envelope> envelopes) {
+                SimulatedServer.this.send(envelopes);
+            }
+
+            @Override
+            public int commandVersionOf(NodeId server) {
+                return simulation.allows(Feature.UNRECORDED_VALUES)
+                                && simulation.scheduler.nowMicros() > 2 * Simulation.SECOND
+                        ? CommandVersions.NEWEST
+                        : CommandVersions.UNRECORDED_VALUES - 1;
+            }
+        };
     }
 }

@@ -110,6 +110,21 @@ final class HistoryBugs {
                                 OMITTED_TEST + "largeValuesAreStoredOnceFromTheFirstCommandOfVersion7")
                         .by(HISTORY, "rules.markVersion7Data();", ""),
                 tested(
+                                "a restart forgets that large writes keep the history",
+                                "history",
+                                TEST + "largeWriteDoesNotFillASmallHistory")
+                        .by(HISTORY, "hasBeenEnabled && records.get(Tables.HISTORY_RULES) != null", "false"),
+                tested(
+                                "values are left unrecorded before command version 12",
+                                "history",
+                                TEST + "beforeCommandVersion12ARangeDeleteTooLargeToRecordDiscardsEarlierHistory")
+                        .by(HISTORY, "!fits && !survivesLargeWrites", "false"),
+                tested(
+                                "a read returns a placeholder for an unrecorded value",
+                                "history",
+                                "kv.machine.HistoryModelTest.onlyReadsThatNeedAnUnrecordedValueFail")
+                        .by("kv/machine/Tables.java", "withValue && isUnrecorded(record, 0)", "false"),
+                tested(
                                 "a past count misses the creations in the open block",
                                 "history",
                                 "kv.machine.RecordReadsTest.countAtARecentRevisionReadsOnlyTheKeysCreatedSince")

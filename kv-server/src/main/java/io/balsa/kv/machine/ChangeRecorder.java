@@ -21,7 +21,7 @@ final class ChangeRecorder {
 
     /** Returns whether {@link #changed} needs the previous record including its value, not only its metadata. */
     boolean needsPrevious() {
-        return history.isRecording();
+        return history.recordsPreviousValues();
     }
 
     /** Reports that a key's record was replaced. A null record means that the key did not exist, or no longer does. */

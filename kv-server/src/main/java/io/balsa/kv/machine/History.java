@@ -1,5 +1,6 @@
 package io.balsa.kv.machine;
 
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Outcome;
@@ -10,13 +11,15 @@ import io.balsa.kv.Query;
  * nothing until history is first turned on. Call {@link #reload} first. Owned by the state machine's thread.
  */
 final class History implements HistoryCommand.HistoryHandler<Outcome> {
-    /** The maximum size of the changes recorded for one log entry, which stay in memory until it is fully applied. */
+    /**
+     * The size up to which the changes of one log entry are recorded with their previous values. They stay in memory until
+     * the entry is fully applied.
+     */
     static final long ENTRY_BYTES_MAX = 16 << 20;
 
     /**
      * The number of bytes by which history may still grow after {@link HistoryCommand.Freeze} has capped its size. It
-     * exceeds the size of the largest history block. While history is frozen, it is also the limit on the changes
-     * recorded for one log entry.
+     * exceeds the size of the largest history block.
      */
     static final long FROZEN_SLACK_BYTES = 4 << 20;
 
@@ -47,6 +50,9 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
 
     /** The cap on the size of history that {@link HistoryCommand.Freeze} has set. */
     private long frozenBytes = NOT_FROZEN;
+
+    /** Whether the rules of {@link CommandVersions#UNRECORDED_VALUES} apply. */
+    private boolean survivesLargeWrites;
 
     private long entryBytes;
     private long entryLimit;
@@ -83,6 +89,7 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         clock = Tables.number(settings, 32);
         byte[] freeze = hasBeenEnabled ? records.get(Tables.HISTORY_FREEZE) : null;
         frozenBytes = freeze == null ? NOT_FROZEN : Tables.number(freeze, 0);
+        survivesLargeWrites = hasBeenEnabled && records.get(Tables.HISTORY_RULES) != null;
         blocks.reload();
         times.reload();
         overhead.reload();
@@ -105,6 +112,12 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
             hasBeenEnabled = true;
             writeSettings();
         }
+    }
+
+    /** Makes a write that is too large lose only its own previous values from now on. Call {@link #countOverhead} first. */
+    void surviveLargeWrites() {
+        survivesLargeWrites = true;
+        records.put(Tables.HISTORY_RULES, new byte[0]);
     }
 
     private long bytes() {
@@ -154,47 +167,63 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
     }
 
     private void limitEntry(long bytes) {
-        entryLimit = frozenBytes == NOT_FROZEN ? bytes : Math.min(bytes, FROZEN_SLACK_BYTES);
+        if (survivesLargeWrites) {
+            // Previous values must not displace all other changes. They get half of the size limit, and half of the
+            // slack.
+            long frozenSpace = Math.max(0, frozenBytes - FROZEN_SLACK_BYTES / 2 - bytes());
+            entryLimit = Math.min(bytes, Math.min(bytesMax / 2, frozenSpace));
+        } else {
+            entryLimit = frozenBytes == NOT_FROZEN ? bytes : Math.min(bytes, FROZEN_SLACK_BYTES);
+        }
     }
 
     /** Returns whether history is on and the current log entry has not exceeded its limit on recorded changes. */
-    boolean isRecording() {
+    boolean recordsPreviousValues() {
         return enabled && entryBytes <= entryLimit;
     }
 
     /**
-     * Records a change while history is on, and returns true. If the current log entry exceeds its recording limit,
-     * discards all history instead and returns false.
+     * Records a change while history is on. Beyond the current log entry's limit, it lacks the previous value. Before
+     * command version 12, all history is discarded instead.
+     *
+     * @param before the previous record; its metadata suffices unless history {@link #recordsPreviousValues}
+     * @return whether the previous version was recorded completely
      */
     boolean record(long changedAt, byte kind, byte[] keyRecord, byte[] after, byte[] before) {
-        if (kind == ChangeLog.PUT) {
+        if (kind == ChangeLog.PUT && frozenBytes != NOT_FROZEN) {
             unfreeze(); // History is frozen for low disk space. An accepted put shows that there is space again.
+            if (survivesLargeWrites && entryBytes == 0) {
+                beginEntry();
+            }
         }
         entryBytes += RecordedChange.size(keyRecord, after, before);
-        if (!isRecording()) {
+        boolean fits = recordsPreviousValues();
+        if (!fits && !survivesLargeWrites) {
             if (changedAt > blocks.dropped()) {
                 blocks.discardThrough(changedAt);
                 times.skipped(changedAt);
             }
             return false;
         }
+        boolean isComplete = fits || before.length == 0;
+        byte[] previous = isComplete ? before : Tables.unrecorded(before, changedAt);
         if (kind == ChangeLog.PUT && omitsValueOf(after)) {
             rules.markVersion7Data();
             byte[] metadata = RecordedChange.withoutValue(after);
-            blocks.append(changedAt, RecordedChange.PUT_WITHOUT_VALUE, keyRecord, metadata, before, clock);
+            blocks.append(changedAt, RecordedChange.PUT_WITHOUT_VALUE, keyRecord, metadata, previous, clock);
         } else {
-            blocks.append(changedAt, kind, keyRecord, after, before, clock);
+            blocks.append(changedAt, kind, keyRecord, after, previous, clock);
         }
         times.recorded(changedAt);
         while (bytes() > entryCeiling && blocks.oldestBlock() != null) {
             dropOldest();
         }
-        return true;
+        return isComplete;
     }
 
     /**
-     * Returns whether the put of this record is stored without its value. The value stays available as long as the put:
-     * the key's next change either records it as the previous version, or discards all earlier history.
+     * Returns whether the put of this record is stored without its value. The key's next change records that value as
+     * the previous version, unless it exceeds the limit of its log entry.
      *
      * <p>This form needs command version 7, so it begins at the first {@link HistoryCommand.Stamp}, a command of that
      * version. A restore, which may lower the command version, ends the times and thereby this form.

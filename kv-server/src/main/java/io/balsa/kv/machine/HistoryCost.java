@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Measures the changes that history would record for a range delete or a transaction, as an upper bound. A write that
- * exceeds {@link #BYTES_MAX} discards the history of all keys.
+ * exceeds {@link #BYTES_MAX} cannot be undone.
  */
 public final class HistoryCost {
     public static final long BYTES_MAX = History.ENTRY_BYTES_MAX;

@@ -105,13 +105,15 @@ final class HistoryQueries {
                 unfinished = new Unfinished(query, at, read);
             }
             return result;
+        } catch (UnrecordedValueException unrecorded) {
+            return availableFrom(unrecorded.replacedAt);
         } catch (PastReader.BrokenChainException diverged) {
-            return brokenChain();
+            return availableFrom(revision.last());
         }
     }
 
-    private QueryResult brokenChain() {
-        return new QueryResult.NoHistory(revision.last(), Reason.COMPACTED, revision.last());
+    private QueryResult availableFrom(long oldest) {
+        return new QueryResult.NoHistory(revision.last(), Reason.COMPACTED, oldest);
     }
 
     private PastRead startVersions(Query.Versions query, PastReader reader) {
@@ -155,6 +157,13 @@ final class HistoryQueries {
         byte[] version = first;
         while (RecordedChange.isRecord(version) || RecordedChange.revisionOf(version) > history.changesAfter()) {
             long changedAt = RecordedChange.revisionOf(version);
+            if (!items.isEmpty()
+                    && !query.keysOnly()
+                    && RecordedChange.isRecord(version)
+                    && Tables.isUnrecorded(version, 0)) {
+                next = Math.max(changedAt, oldest); // The newer versions are returned, and only the next page can fail.
+                break;
+            }
             KeyValue value = RecordedChange.isRecord(version) ? Tables.keyValue(key, version, !query.keysOnly()) : null;
             bytes += key.length() + (value == null ? 0 : value.value().remaining());
             if (!items.isEmpty()
@@ -196,8 +205,10 @@ final class HistoryQueries {
         }
         try {
             return listChanges(query, workEnd);
+        } catch (UnrecordedValueException unrecorded) {
+            return availableFrom(unrecorded.replacedAt);
         } catch (PastReader.BrokenChainException diverged) {
-            return brokenChain();
+            return availableFrom(revision.last());
         }
     }
 

@@ -253,6 +253,9 @@ public final class KvStateMachine {
         if (commandVersion >= CommandVersions.HISTORY_OVERHEAD) {
             history.countOverhead();
         }
+        if (commandVersion >= CommandVersions.UNRECORDED_VALUES) {
+            history.surviveLargeWrites();
+        }
         ByteBuffer record = ByteBuffer.allocate(Long.BYTES + membership.remaining());
         record.putLong(index).put(membership.duplicate());
         records.put(Tables.MEMBERSHIP, record.array());

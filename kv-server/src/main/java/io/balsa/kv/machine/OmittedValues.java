@@ -51,7 +51,8 @@ final class OmittedValues {
     }
 
     /**
-     * Returns the complete record that a change wrote. Its revision must be readable or available to watches.
+     * Returns the complete record that a change wrote. Its revision must be readable or available to watches. The result
+     * lacks its value if the key's next change has left that {@linkplain Tables#unrecorded unrecorded}.
      *
      * @param workEnd the {@link MeteredState#work} at which to pause, after indexing at least one block
      * @return null if the search paused. Its progress is kept, whichever searches follow

@@ -16,6 +16,7 @@ import java.util.Arrays;
  *   after      the key's new record; empty for a delete; fence:8 | value for a lock
  *              for PUT_WITHOUT_VALUE, the new record's metadata | length of its value:4
  *   before     the key's previous version: its record, its tombstone, or empty if there is neither
+ *              beyond the limit for one log entry, the record lacks its value (Tables.unrecorded)
  *   tombstone  revision of the delete:8 | position of its change:8
  * </pre>
  *
@@ -106,9 +107,15 @@ record RecordedChange(byte[] bytes, int at, long position) {
         return bytes[at + KIND_AT] == PUT_WITHOUT_VALUE;
     }
 
-    /** Returns the revision that wrote the previous version, or 0 if that is too short to have a large value. */
+    /** Returns the revision that wrote the previous version, or 0 if that cannot have had a large value. */
     long revisionOfLargePrevious() {
-        return end() - beforeAt() < LARGE_VALUE_BYTES ? 0 : Tables.modRevision(bytes, beforeAt());
+        return end() - beforeAt() >= LARGE_VALUE_BYTES || lacksPreviousValue()
+                ? Tables.modRevision(bytes, beforeAt())
+                : 0;
+    }
+
+    private boolean lacksPreviousValue() {
+        return end() - beforeAt() > TOMBSTONE_BYTES && Tables.isUnrecorded(bytes, beforeAt());
     }
 
     /** Returns whether this change concerns the given key, as opposed to another key or a lock. */
@@ -152,10 +159,11 @@ record RecordedChange(byte[] bytes, int at, long position) {
         if (isLockChange()) {
             return ChangeReader.lockChange(revision(), key, after);
         }
-        byte[] before = withPrevious ? before() : NO_VERSION;
+        boolean previousKnown = withPrevious && !lacksPreviousValue();
+        byte[] before = previousKnown ? before() : NO_VERSION;
         KeyValue previous = isRecord(before) ? Tables.keyValue(key, before, true) : null;
         KeyValue now = isDelete() ? null : Tables.keyValue(key, after, true);
-        return new Change(revision(), key, now, isExpiry(), null, previous, withPrevious);
+        return new Change(revision(), key, now, isExpiry(), null, previous, previousKnown);
     }
 
     private int keyAt() {

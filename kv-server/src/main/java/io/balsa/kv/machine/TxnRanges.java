@@ -150,6 +150,8 @@ final class TxnRanges {
                 examined(1);
                 read(reader.blockBytes() - counted);
             }
+        } catch (UnrecordedValueException unrecorded) {
+            throw new RejectedException(new Outcome.Compacted(revision, unrecorded.replacedAt));
         } catch (PastReader.BrokenChainException diverged) {
             throw new RejectedException(new Outcome.Compacted(revision, revision));
         }

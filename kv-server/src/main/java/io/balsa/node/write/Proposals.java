@@ -79,9 +79,15 @@ public final class Proposals {
         }
     }
 
-    /** Raises a new or upgraded cluster to {@link CommandVersions#FLOOR} as soon as its leader can. */
-    void activateFloor() {
-        Proposal unused = versions.activate(CommandVersions.FLOOR);
+    /**
+     * Raises a new or upgraded cluster to {@link CommandVersions#FLOOR} as soon as its leader can. While history is on, raises it to
+     * {@link CommandVersions#UNRECORDED_VALUES} once all members support that, because a lease can end at any time.
+     */
+    void activateVersions() {
+        if (!stateMachine.history().isEnabled()
+                || versions.activate(CommandVersions.UNRECORDED_VALUES) instanceof Proposal.UnsupportedByMember) {
+            Proposal unused = versions.activate(CommandVersions.FLOOR);
+        }
     }
 
     public void tick() {

@@ -70,7 +70,7 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
 
     /** Proposes the waiting writes that can proceed. Called once per iteration of the Raft loop, after its inputs. */
     public void proposeWaiting(KvStateMachine stateMachine) {
-        proposals.activateFloor();
+        proposals.activateVersions();
         heldWrites.propose(this::decided);
         idempotentWrites.decide(raft, stateMachine, tick, this);
         changes.resume(tick, this::changeDecided);

@@ -11,6 +11,7 @@ import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Precondition;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits and edges of history, one at a time. {@link HistoryModelTest} covers their combinations. */
 class HistoryLimitsTest {
@@ -35,6 +38,7 @@ class HistoryLimitsTest {
     private final MemoryState state = new MemoryState();
     private final ChangeLog ring = new ChangeLog(1 << 20);
     private final KvStateMachine machine = new KvStateMachine(state, ring);
+    private long lease;
 
     private Outcome apply(Command command) {
         return machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command));
@@ -180,7 +184,8 @@ class HistoryLimitsTest {
     }
 
     @Test
-    void rangeDeleteTooLargeToRecordSucceedsAndDiscardsEarlierHistory() {
+    void beforeCommandVersion12ARangeDeleteTooLargeToRecordDiscardsEarlierHistory() {
+        requireVersion(11);
         for (int i = 0; i < 20; i++) {
             put("k" + i, 1 << 20);
         }
@@ -203,6 +208,90 @@ class HistoryLimitsTest {
         put("k0", 2);
         assertThat(get("k0", 21)).isNull();
         assertThat(get("k0", next)).isNotNull();
+    }
+
+    /** Overwrites the key "config", then attaches 20 MiB to a lease. Returns the revision of the first value. */
+    private long fillLease() {
+        requireVersion(CommandVersions.UNRECORDED_VALUES);
+        apply(ENABLE);
+        apply(new HistoryCommand.Stamp(1));
+        long good = put("config", 1);
+        put("config", 2);
+        lease = ((Outcome.Granted) apply(new LeaseCommand.Grant(10_000))).lease();
+        for (int i = 10; i < 30; i++) {
+            Command.Put put = new Command.Put(Key.of("k" + i), ByteBuffer.allocate(1 << 20), Precondition.NONE, false);
+            apply(new Command.WithLease(lease, 0, put));
+        }
+        machine.reload();
+        return good;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"revocation", "expiry", "range delete", "transaction", "low disk"})
+    void largeWriteLosesOnlyItsOwnPreviousValues(String kind) {
+        long good = fillLease();
+        long before = machine.revision();
+        KeyRange leased = KeyRange.ofPrefix(new byte[] {'k'});
+        if (kind.equals("low disk")) {
+            apply(new HistoryCommand.Freeze());
+        }
+        long ended = apply(
+                        switch (kind) {
+                            case "revocation" -> new LeaseCommand.Revoke(lease);
+                            case "expiry" -> new LeaseCommand.Elapsed(20_000);
+                            case "transaction" ->
+                                new Command.Txn(
+                                        List.of(), List.of(new TxnOperation.DeleteRange(leased, false)), List.of());
+                            default -> new Command.DeleteRange(leased, 100);
+                        })
+                .revision();
+        QueryResult compacted = new QueryResult.NoHistory(ended, Reason.COMPACTED, ended);
+
+        assertThat(machine.history().status().oldestRevision()).isZero();
+        assertThat(get("config", good)).extracting(KeyValue::version).isEqualTo(1L);
+        assertThat(get("k10", before)).isNotNull();
+        assertThat(read(before, new Query.Get(Key.of("k29")))).isEqualTo(compacted);
+        assertThat(read(before, page(null))).isEqualTo(compacted);
+        assertThat(read(before, new Query.Count(ALL, 100))).isEqualTo(new QueryResult.Count(before, 21, false));
+        assertThat(changesAfter(before - 1)).isEqualTo(compacted);
+        QueryResult changes = machine.query(new Query.Changes(before, 0, List.of(ALL), List.of(), 1 << 30, true));
+        assertThat(((QueryResult.Changes) changes).items())
+                .map(Change::previousKnown)
+                .hasSize(20)
+                .startsWith(true)
+                .endsWith(false);
+    }
+
+    @Test
+    void deletesOnALowDiskDoNotDisplaceOtherChanges() {
+        long good = fillLease();
+        for (int i = 10; i < 30; i++) {
+            apply(new HistoryCommand.Freeze());
+            delete("k" + i);
+        }
+        long last = machine.revision();
+        put("config", 3);
+
+        assertThat(machine.history().status().bytes()).isLessThan(History.FROZEN_SLACK_BYTES);
+        assertThat(get("config", good)).isNotNull();
+        assertThat(get("config", last)).isNotNull();
+    }
+
+    @Test
+    void largeWriteDoesNotFillASmallHistory() {
+        long good = fillLease();
+        apply(new HistoryCommand.Enable(8 << 20, 0));
+        apply(new LeaseCommand.Revoke(lease));
+
+        assertThat(get("config", good)).isNotNull();
+    }
+
+    @Test
+    void restoreEndsTheRulesOfCommandVersion12() {
+        fillLease();
+        machine.resetForNewCluster(1_000, false, () -> {});
+
+        assertThat(state.get(Tables.HISTORY_RULES)).isNull();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Change;
 import io.balsa.kv.Command;
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Key;
@@ -22,12 +23,14 @@ import io.balsa.kv.RandomEtcdCommands;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,19 @@ class HistoryModelTest {
         assertThat(seen).contains("omitted value", "expiry", "within a revision", Reason.COMPACTED, Reason.DISABLED);
     }
 
+    @Test
+    @Randomized
+    void onlyReadsThatNeedAnUnrecordedValueFail() {
+        long seed = RandomCommands.seed("HistoryModelTest.unrecorded");
+        for (int round = 0; round < ROUNDS / 2; round++) {
+            new Round(new Random(seed + round), false, round % 2 == 0)
+                    .withLargeValues()
+                    .upgradingAt(round % 3 * 50)
+                    .run();
+        }
+        assertThat(seen).contains("unrecorded in a read", "unrecorded in a replay", "replayed without previous");
+    }
+
     private final class Round {
         private final Random random;
         private final RandomCommands commands;
@@ -106,6 +122,11 @@ class HistoryModelTest {
         private final ChangeReader ringReader = new ChangeReader(ring);
         private final List<Change> reported = new ArrayList<>();
         private boolean hasLargeValues;
+
+        /** The step before which command version 12 is activated. */
+        private int upgradeStep = -1;
+
+        private boolean isUpgraded;
 
         Round(Random random, boolean roomy, boolean withEtcd) {
             this.random = random;
@@ -129,8 +150,24 @@ class HistoryModelTest {
             return this;
         }
 
+        Round upgradingAt(int step) {
+            upgradeStep = step;
+            return this;
+        }
+
+        private void upgrade() {
+            long index = machine.lastApplied() + 1;
+            machine.applyMembership(index, ByteBuffer.allocate(0), CommandVersions.UNRECORDED_VALUES);
+            steady.applyMembership(index, ByteBuffer.allocate(0), CommandVersions.UNRECORDED_VALUES);
+            model.require(CommandVersions.UNRECORDED_VALUES);
+            isUpgraded = true;
+        }
+
         void run() {
             for (int i = 0; i < 400; i++) {
+                if (i == upgradeStep) {
+                    upgrade();
+                }
                 apply(nextCommand());
                 if (random.nextInt(8) == 0) {
                     machine.reload();
@@ -150,7 +187,9 @@ class HistoryModelTest {
                 apply(new HistoryCommand.Trim(0));
             }
             state.scan(new byte[1], null, false, (key, value) -> {
-                assertThat(Tables.isHistory(key))
+                boolean isSetting =
+                        Arrays.equals(key, Tables.HISTORY_RULES) || Arrays.equals(key, Tables.HISTORY_OVERHEAD);
+                assertThat(Tables.isHistory(key) && !isSetting)
                         .as("a record of table %d is left", key[0])
                         .isFalse();
                 return true;
@@ -227,19 +266,49 @@ class HistoryModelTest {
             if (ring.publish(machine.revision())) {
                 while (ringReader.next(ring.end())) {
                     reported.add(ringReader.change());
+                    noteIfUnrecorded(reported.getLast());
                 }
                 assertThat(ringReader.isLost()).isFalse();
             }
             checkStatus(bytesBefore);
         }
 
+        private void noteIfUnrecorded(Change change) {
+            if (isUpgraded && machine.history().isEnabled() && change.lock() == null && !change.previousKnown()) {
+                model.history.loseValue(
+                        Objects.requireNonNull(valueAt(change.key(), change.revision() - 1)), change.revision());
+            }
+        }
+
+        /** Returns the versions whose values a query may need. */
+        private Stream<KeyValue> neededBy(Query query, long revision) {
+            Stream<KeyValue> then = copies.get((int) revision).keys().values().stream();
+            return switch (query) {
+                case Query.At(long _, Query.Get get) ->
+                    then.filter(item -> item.key().equals(get.key()));
+                case Query.At(long _, Query.Page page)
+                when !page.keysOnly() -> then.filter(item -> page.range().contains(KeyRange.of(item.key())));
+                case Query.Versions versions -> then.filter(item -> item.key().equals(versions.key()));
+                case Query.Changes changes ->
+                    reported.stream()
+                            .filter(change -> change.revision() > revision)
+                            .map(Change::current)
+                            .filter(Objects::nonNull)
+                            .filter(item -> item.value().remaining() >= RecordedChange.LARGE_VALUE_BYTES)
+                            .filter(item ->
+                                    changes.keys().stream().anyMatch(range -> range.contains(KeyRange.of(item.key()))));
+                default -> Stream.empty();
+            };
+        }
+
         private void checkStatus(long bytesBefore) {
             HistoryStatus status = machine.history().status();
             HistoryStatus expected = model.history.status();
             assertThat(status.oldestRevision()).isBetween(expected.oldestRevision(), model.revision());
-            // Only the open block can exceed the limit, along with the marks of its changes.
+            // Only the open block can exceed the limit, along with the marks and the overhead of its changes.
+            long openBytesMax = isUpgraded ? 40 << 10 : 33 << 10;
             assertThat(status.bytes())
-                    .isLessThanOrEqualTo(Math.max(Math.max(status.bytesMax(), bytesBefore), 33 << 10));
+                    .isLessThanOrEqualTo(Math.max(Math.max(status.bytesMax(), bytesBefore), openBytesMax));
             if (roomy) {
                 assertThat(status.oldestRevision()).isEqualTo(expected.oldestRevision());
                 assertThat(status.changesAfter()).isEqualTo(expected.changesAfter());
@@ -276,7 +345,14 @@ class HistoryModelTest {
             long oldest = query instanceof Query.Changes ? status.changesAfter() : status.oldestRevision();
             boolean isFuture = revision > model.revision() && !(query instanceof Query.Changes);
             if (status.enabled() && revision >= oldest && !isFuture) {
-                assertThat(result).isNotInstanceOf(QueryResult.NoHistory.class);
+                if (result instanceof QueryResult.NoHistory missing) {
+                    assertThat(neededBy(query, revision).map(item -> model.history.firstUnrecorded(Stream.of(item))))
+                            .as("%s gave %s", query, missing)
+                            .contains(missing.oldest());
+                    assertThat(missing.oldest()).isGreaterThan(revision);
+                    seen.add(query instanceof Query.Changes ? "unrecorded in a replay" : "unrecorded in a read");
+                    return null;
+                }
                 assertThat(result.revision()).isEqualTo(model.revision());
                 return result;
             }
@@ -437,8 +513,12 @@ class HistoryModelTest {
                 if (change.revision() == revision && change.lock() == null) {
                     assertThat(changed.remove(change.key())).isTrue();
                     assertThat(change.current()).isEqualTo(valueAt(change.key(), revision));
-                    assertThat(change.previous()).isEqualTo(valueAt(change.key(), revision - 1));
-                    assertThat(change.previousKnown()).isTrue();
+                    if (change.previousKnown()) {
+                        assertThat(change.previous()).isEqualTo(valueAt(change.key(), revision - 1));
+                    } else {
+                        assertThat(isUpgraded).isTrue();
+                        seen.add("replayed without previous");
+                    }
                     if (change.current() != null
                             && change.current().value().remaining() >= RecordedChange.LARGE_VALUE_BYTES
                             && model.history.timeOf(revision) != 0) {

@@ -3,14 +3,17 @@ package io.balsa.kv.machine;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
+import io.balsa.kv.RangeRead;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The reference model of history. It ignores the size and age limits, so only commands discard revisions. */
@@ -26,6 +29,38 @@ final class ModelHistory {
 
     /** The oldest revision that the limits have left. A test with reachable limits must set it before a past read. */
     long oldestWithinLimits;
+
+    private record Version(Key key, long modRevision) {}
+
+    /** The revision that replaced each version whose value the limits have left unrecorded. */
+    private final Map<Version, Long> unrecorded = new HashMap<>();
+
+    /** Notes that a revision was recorded without this previous value. A test with reachable limits must call this. */
+    void loseValue(KeyValue previous, long replacedAt) {
+        unrecorded.put(new Version(previous.key(), previous.modRevision()), replacedAt);
+    }
+
+    /** Returns the revision that replaced the first of these versions whose value is unrecorded, or 0. */
+    long firstUnrecorded(Stream<KeyValue> versions) {
+        return versions.map(version -> unrecorded.get(new Version(version.key(), version.modRevision())))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(0L);
+    }
+
+    /** Like {@link #unavailable(long, long)}, but also checks the values that a read needs. */
+    @Nullable
+    Outcome unavailable(RangeRead read, long revision) {
+        Outcome unavailable = unavailable(read.revision(), revision);
+        boolean needsValues = read.content() == RangeRead.Content.VALUES
+                || (read.order() == RangeRead.Order.VALUE && read.content() != RangeRead.Content.COUNT);
+        if (unavailable != null || !needsValues) {
+            return unavailable;
+        }
+        long replacedAt = firstUnrecorded(keysAt(read.revision()).values().stream()
+                .filter(item -> read.range().contains(KeyRange.of(item.key()))));
+        return replacedAt == 0 ? null : new Outcome.Compacted(revision, replacedAt);
+    }
 
     void record(long revision, SortedMap<Key, KeyValue> keys) {
         if (enabled) {
@@ -44,8 +79,7 @@ final class ModelHistory {
     }
 
     /** Returns why a transaction cannot read at a revision, or null if it can. */
-    @Nullable
-    Outcome unavailable(long at, long revision) {
+    private @Nullable Outcome unavailable(long at, long revision) {
         if (at > revision) {
             return new Outcome.FutureRevision(revision);
         }

@@ -460,7 +460,7 @@ final class ModelStore {
             if (at == 0) {
                 return ModelRanges.read(get.read(), keys);
             }
-            Outcome unavailable = history.unavailable(at, revision);
+            Outcome unavailable = history.unavailable(get.read(), revision);
             if (unavailable != null) {
                 unreadable = unreadable == null ? unavailable : unreadable;
                 return IGNORED;

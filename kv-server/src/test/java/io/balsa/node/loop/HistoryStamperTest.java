@@ -83,6 +83,7 @@ final class HistoryStamperTest {
     @Test
     void writesShareOneStampPerSecond() {
         write(ENABLE);
+        run(node -> {}); // Raises the command version.
         long index = log.last().index();
         for (int i = 0; i < 30; i++) {
             assertThat(timeOf(write(PUT))).isEqualTo(START + i / 10 * 1_000L);

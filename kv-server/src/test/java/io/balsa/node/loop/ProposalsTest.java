@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kv.CommandVersions;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.Refusal;
 import io.balsa.node.StorageException;
 import io.balsa.node.Transport;
@@ -84,6 +86,28 @@ final class ProposalsTest {
         commitAll();
         assertThat(entries()).hasSize(2);
         assertThat(entries().get(1).membership().commandVersion()).isEqualTo(CommandVersions.FLOOR);
+    }
+
+    @Test
+    void historyRaisesTheVersionOnceEveryMemberSupportsUnrecordedValues() {
+        commitAll();
+        write(CommandCodec.encode(new HistoryCommand.Enable(0, 0)));
+        commitAll();
+        commitAll();
+        assertThat(loop.status().membership().commandVersion()).isEqualTo(CommandVersions.FLOOR);
+
+        followersVersion = CommandVersions.UNRECORDED_VALUES;
+        commitAll();
+        assertThat(loop.status().membership().commandVersion()).isEqualTo(CommandVersions.UNRECORDED_VALUES);
+    }
+
+    @Test
+    void clusterWithoutHistoryKeepsItsVersion() {
+        followersVersion = NEXT;
+        commitAll();
+        commitAll();
+        commitAll();
+        assertThat(loop.status().membership().commandVersion()).isEqualTo(CommandVersions.FLOOR);
     }
 
     @Test

@@ -77,18 +77,27 @@ final class EtcdStoreTest {
     }
 
     @Test
-    void currentRevisionCanBeWatchedAfterAHugeRangeDeleteDiscardsMvccHistory() throws Exception {
+    void hugeRangeDeleteKeepsTheHistoryOfOtherKeys() throws Exception {
         try (EtcdCluster cluster = new EtcdCluster(directory, 1)) {
             EtcdCluster.Peer peer = cluster.peer(0);
             long cleared;
             try (EtcdClient client = peer.connect()) {
+                long first = client.call(Methods.PUT, put("k/config", "good").build())
+                        .getHeader()
+                        .getRevision();
+                client.call(Methods.PUT, put("k/config", "bad").build());
                 for (int i = 0; i < 17; i++) {
                     client.call(Methods.PUT, put("k/" + i, "x".repeat(1 << 20)).build());
                 }
                 cleared = client.call(Methods.DELETE_RANGE, DELETE_ALL)
                         .getHeader()
                         .getRevision();
-                await().atMost(EtcdClient.WAIT_MAX).until(() -> revision(client) == cleared + 1);
+                assertThat(client.call(
+                                        Methods.RANGE,
+                                        prefix("k").setRevision(first).build())
+                                .getKvsList())
+                        .map(item -> item.getValue().toStringUtf8())
+                        .containsExactly("good");
             }
             peer.node().stop();
             cluster.start(peer);
@@ -100,7 +109,7 @@ final class EtcdStoreTest {
                 client.call(Methods.PUT, put("k/new", "v").build());
                 WatchResponse next = watch.next();
                 assertThat(next.getCanceled()).isFalse();
-                assertThat(next.getEvents(0).getKv().getModRevision()).isEqualTo(cleared + 2);
+                assertThat(next.getEvents(0).getKv().getModRevision()).isEqualTo(cleared + 1);
             }
         }
     }

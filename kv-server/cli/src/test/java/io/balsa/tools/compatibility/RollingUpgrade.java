@@ -106,9 +106,10 @@ final class RollingUpgrade implements AutoCloseable {
                     new Step("n2", current, false),
                     new Step("n2", released, true),
                     new Step("n2", current, false),
-                    new Step("n3", current, false),
                     new Step("n1", released, false),
-                    new Step("n1", current, false));
+                    new Step("n1", current, false),
+                    // With history on, upgrading the last server raises the command version.
+                    new Step("n3", current, false));
             for (Step step : steps) {
                 replace(step.id(), step.build(), step.isWiped(), load);
                 if (held != null) {

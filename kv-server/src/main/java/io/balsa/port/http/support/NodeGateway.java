@@ -83,7 +83,7 @@ public final class NodeGateway {
     }
 
     /**
-     * Rejects a command that would discard the history of all keys. The state machine cannot, because old logs must replay
+     * Rejects a command whose previous values history would discard. The state machine cannot, because old logs must replay
      * to the same state. The check therefore misses what is written between it and the command.
      *
      * @param reply receives the result of the write, or that of a check that has failed, on any thread

@@ -140,8 +140,8 @@ public final class Problems {
     static Problem discardsHistory(long limit) {
         return Problem.of(
                         Problem.TOO_LARGE,
-                        "this request deletes or replaces more than " + (limit >> 20) + " MiB, which would discard the"
-                                + " history of all keys; nothing was changed; split it into smaller requests, or first"
+                        "this request deletes or replaces more than " + (limit >> 20) + " MiB, which history cannot"
+                                + " record for one write; nothing was changed; split it into smaller requests, or first"
                                 + " discard the history with 'balsa history off'")
                 .with("limit", limit);
     }
