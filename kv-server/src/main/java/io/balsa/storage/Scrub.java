@@ -1,8 +1,10 @@
 package io.balsa.storage;
 
+import io.balsa.kv.machine.StateRecords;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
+import io.balsa.raft.Membership;
 import io.balsa.report.elections.ElectionCodec;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.UnreadableFileException;
@@ -23,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies an entire store: the structure of LMDB's trees ({@link TreeWalk}), that no free page is in use, and each
@@ -60,11 +63,11 @@ public final class Scrub {
         return log(directory.log()).plus(state(directory.state()));
     }
 
-    /** What the LMDB file of a log contains. */
-    record LogSummary(EntryCodec.Head head, long transaction, EntryId last) {}
+    /** What the LMDB file of a log contains; see {@link ClusterCheck#logTag()}. */
+    record LogSummary(EntryCodec.Head head, long transaction, EntryId last, int clusterTag) {}
 
-    /** The index of a state's checkpoint, and the last entry of its last installed snapshot. */
-    record StateSummary(long applied, EntryId installed) {}
+    /** The index of a state's checkpoint, the last entry of its last installed snapshot, and its membership. */
+    record StateSummary(long applied, EntryId installed, Membership membership) {}
 
     /** Verifies and summarizes a log, which must have been created. */
     static LogSummary summarizeLog(Path directory) {
@@ -77,7 +80,8 @@ public final class Scrub {
                     Objects.requireNonNull(MetaPages.newest(file, channel)).transaction(),
                     records.nextIndex < 0
                             ? records.head.lastCompacted()
-                            : new EntryId(records.nextIndex - 1, records.term));
+                            : new EntryId(records.nextIndex - 1, records.term),
+                    records.clusterTag);
         } catch (IOException failure) {
             throw UnreadableFileException.of(file, failure);
         }
@@ -86,9 +90,9 @@ public final class Scrub {
     /** Verifies and summarizes a state. */
     static StateSummary summarizeState(Path directory) {
         Path file = directory.resolve(StoredState.FILE);
-        StateRecords records = new StateRecords(file);
+        CheckedState records = new CheckedState(file);
         state(file, records);
-        return new StateSummary(records.applied, records.installed);
+        return new StateSummary(records.applied, records.installed, ClusterCheck.membership(records.membership));
     }
 
     static Result log(Path directory) {
@@ -104,10 +108,10 @@ public final class Scrub {
 
     public static Result state(Path directory) {
         Path file = directory.resolve(StoredState.FILE);
-        return state(file, new StateRecords(file));
+        return state(file, new CheckedState(file));
     }
 
-    private static Result state(Path file, StateRecords records) {
+    private static Result state(Path file, CheckedState records) {
         Result result = scrub(file, TreeWalk.Order.BYTES, records);
         if (result.records() > 0 && !records.hasApplied) {
             throw Corruption.found(file, "the checkpoint's index", "it is missing");
@@ -186,6 +190,7 @@ public final class Scrub {
         private EntryCodec.Head head = EntryCodec.Head.INITIAL;
         private long nextIndex = -1;
         private long term;
+        private int clusterTag;
 
         LogRecords(Path file) {
             codec = new EntryCodec(file);
@@ -197,6 +202,7 @@ public final class Scrub {
             long index = key.getLong(0);
             if (index == 0) {
                 head = codec.readHead(value);
+                clusterTag = head.cluster();
                 return;
             }
             reader.open(index, value);
@@ -222,6 +228,9 @@ public final class Scrub {
                             "its term " + reader.id().term() + " follows " + term);
                 }
                 term = reader.id().term();
+                if (reader.isMembership()) {
+                    clusterTag = ClusterCheck.logTag(clusterTag, reader.entry());
+                }
             }
             nextIndex = reader.lastIndex() + 1;
         }
@@ -236,15 +245,17 @@ public final class Scrub {
         }
     }
 
-    private static final class StateRecords implements TreeWalk.Visitor {
+    private static final class CheckedState implements TreeWalk.Visitor {
         private final StateLayout layout;
         private final Segment segment;
         private boolean hasApplied;
         private long applied;
         private EntryId installed = EntryId.NONE;
         private long segments;
+        private final byte[] membershipKey = StateRecords.membershipKey();
+        private byte @Nullable [] membership;
 
-        StateRecords(Path file) {
+        CheckedState(Path file) {
             layout = new StateLayout(file);
             segment = new Segment(file);
         }
@@ -254,7 +265,9 @@ public final class Scrub {
             if (StateLayout.isRow(key)) {
                 layout.verifyRow(StateLayout.copyOf(key), value);
             } else if (!StateLayout.isLocal(key)) {
-                segment.verify(layout.segmentOf(key), value);
+                // Segments are visited from the oldest to the newest.
+                byte[] newer = segment.verifyAndFind(layout.segmentOf(key), value, membershipKey);
+                membership = newer == null ? membership : newer;
                 segments++;
             } else if (key.remaining() == 1) {
                 applied = layout.readApplied(value);

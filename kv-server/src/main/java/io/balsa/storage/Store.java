@@ -2,12 +2,15 @@ package io.balsa.storage;
 
 import io.balsa.base.platform.Platform;
 import io.balsa.kv.State;
+import io.balsa.kv.machine.StateRecords;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.Snapshots;
 import io.balsa.node.Storage;
 import io.balsa.node.StorageException;
 import io.balsa.node.VoterRecorder;
 import io.balsa.raft.EntryId;
+import io.balsa.raft.LogEntry;
+import io.balsa.raft.Membership;
 import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DamageRules;
@@ -108,6 +111,8 @@ public final class Store implements AutoCloseable {
         }
     }
 
+    private static final long READ_BYTES = 1 << 20;
+
     private final DataDirectory directory;
     private final LmdbLog log;
     private final BufferedState state;
@@ -159,6 +164,7 @@ public final class Store implements AutoCloseable {
         BufferedState state = null;
         try {
             DamageRules.checkFiles(directory);
+            DamageRules.checkNotDiverged(directory.path());
             if (config.scrub()) {
                 observer.scrubbed(Scrub.run(directory));
             }
@@ -264,7 +270,9 @@ public final class Store implements AutoCloseable {
      */
     public Snapshots openSnapshots(
             Supplier<Snapshots.Outcomes> outcomes, Consumer<Throwable> onFailure, SnapshotObserver observer) {
+        checkSameCluster(); // First, because another cluster's snapshot must not reset this server's log.
         checkLogContinuesState();
+        log.recordCluster(directory::committedClusterUuid);
         LmdbSnapshots opened = new LmdbSnapshots(
                 state,
                 space.snapshotSpace(),
@@ -275,6 +283,30 @@ public final class Store implements AutoCloseable {
                 observer);
         snapshots = opened;
         return opened;
+    }
+
+    /** Throws {@link StorageException} if the log or the state belongs to another cluster. */
+    private void checkSameCluster() {
+        int logTag = log.clusterTag();
+        long index = log.lastCompacted().index();
+        while (logTag == 0 && index < log.last().index()) {
+            for (LogEntry entry : log.read(index + 1, log.last().index(), READ_BYTES)) {
+                logTag = ClusterCheck.logTag(logTag, entry);
+                index = entry.index();
+            }
+        }
+        Membership membership = ClusterCheck.membership(state.get(StateRecords.membershipKey()));
+        ClusterCheck check =
+                new ClusterCheck(directory.path(), directory.committedClusterUuid(), membership.clusterUuid(), logTag);
+        String problem = check.stateProblem() != null ? check.stateProblem() : check.logProblem();
+        if (problem != null) {
+            throw new StorageException(problem + " " + DamageRules.advice(directory.path()));
+        }
+    }
+
+    /** Makes the next write remove the old cluster's mark from the log, for a recovery. */
+    public void leaveCluster() {
+        log.recordCluster(() -> "");
     }
 
     /** Opens a backup stream; see {@link LmdbSnapshots#openBackup}. Requires {@link #openSnapshots}. Thread-safe. */

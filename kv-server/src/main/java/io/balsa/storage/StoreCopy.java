@@ -1,12 +1,16 @@
 package io.balsa.storage;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.raft.EntryId;
+import io.balsa.raft.LogEntry;
+import io.balsa.raft.Membership;
 import io.balsa.storage.datadir.DamageRules;
 import io.balsa.storage.datadir.DamageRules.LogRange;
 import io.balsa.storage.datadir.DamageRules.Usable;
 import io.balsa.storage.datadir.DataDirectory;
+import io.balsa.storage.datadir.IncompleteMarker;
 import io.balsa.storage.datadir.QuarantinedStore;
 import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.log.TailFile;
@@ -31,11 +35,20 @@ public final class StoreCopy {
     private final long index;
     private final long term;
     private boolean hasTail;
+    private int logTag;
 
-    private StoreCopy(Path path) {
+    private StoreCopy(Path path, boolean isBeingRecovered) {
         this.path = path;
         LogRange log = readLog(path.resolve("log"));
         Scrub.StateSummary state = readState(path.resolve("state"));
+        Membership membership = state == null ? Membership.NONE : state.membership();
+        // An interrupted recovery may have given the state its new cluster, but not yet the log and the identity.
+        if (!isBeingRecovered || !DataDirectory.isSoleMember(path, membership)) {
+            ClusterCheck check =
+                    new ClusterCheck(path, DataDirectory.committedClusterUuid(path), membership.clusterUuid(), logTag);
+            log = addDamage(check.logProblem()) ? null : log;
+            state = addDamage(check.stateProblem()) ? null : state;
+        }
         if (log != null && state != null) {
             EntryId installed = state.installed();
             if (installed.index() > log.last().index()
@@ -43,10 +56,7 @@ public final class StoreCopy {
                             && installed.term() > log.last().term())) {
                 log = new LogRange(installed, installed); // Opening the store completes the snapshot's installation.
             }
-            String gap = DamageRules.gap(log, state.applied());
-            if (gap != null) {
-                damage.add(gap);
-            }
+            addDamage(DamageRules.gap(log, state.applied()));
         }
         usable = DamageRules.usable(log, state == null ? null : state.applied());
         if (log != null && usesLog()) {
@@ -66,11 +76,18 @@ public final class StoreCopy {
         }
     }
 
+    /** Notes a problem, and returns whether there is one. */
+    @CanIgnoreReturnValue
+    private boolean addDamage(@Nullable String problem) {
+        return problem != null && damage.add(problem);
+    }
+
     /** Verifies a data directory's current store, which comes first, and its quarantined ones, the latest first. */
     public static List<StoreCopy> allIn(Path directory) {
-        List<StoreCopy> copies = new ArrayList<>(List.of(new StoreCopy(directory)));
+        boolean isBeingRecovered = IncompleteMarker.RECOVER.isSet(directory);
+        List<StoreCopy> copies = new ArrayList<>(List.of(new StoreCopy(directory, isBeingRecovered)));
         for (QuarantinedStore store : DataDirectory.quarantinedStores(directory)) {
-            copies.add(1, new StoreCopy(directory.resolve(store.name())));
+            copies.add(1, new StoreCopy(directory.resolve(store.name()), isBeingRecovered));
         }
         return copies;
     }
@@ -95,7 +112,12 @@ public final class StoreCopy {
             Scrub.LogSummary tree = Scrub.summarizeLog(log);
             readable = new LogRange(tree.head().lastCompacted(), tree.last());
             TailFile tail = new TailFile(log);
-            EntryId last = tail.lastAfter(tree.head(), tree.transaction(), tree.last());
+            logTag = tree.clusterTag();
+            EntryId last = tree.last();
+            for (LogEntry entry : tail.entriesAfter(tree.head(), tree.transaction(), tree.last())) {
+                logTag = ClusterCheck.logTag(logTag, entry);
+                last = entry.id();
+            }
             DamageRules.checkTail(tail.lastAppended(), tree.head().hardState().currentTerm(), last);
             hasTail = true;
             return new LogRange(readable.compacted(), last);

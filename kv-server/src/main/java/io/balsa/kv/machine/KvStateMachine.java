@@ -266,13 +266,7 @@ public final class KvStateMachine {
     /** Returns the last applied membership, or null if there is none. */
     public @Nullable RecordedMembership membership() {
         byte[] record = state.get(Tables.MEMBERSHIP);
-        return record == null
-                ? null
-                : new RecordedMembership(
-                        Tables.number(record, 0),
-                        ByteBuffer.wrap(record, Long.BYTES, record.length - Long.BYTES)
-                                .slice()
-                                .asReadOnlyBuffer());
+        return record == null ? null : StateRecords.membership(record);
     }
 
     /** An encoded membership and the index of its log entry. */

@@ -2,6 +2,7 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,18 @@ public final class StateRecords {
     /** Returns the number of keys that a restore removes with the lease in this state record. */
     public static int keysRemovedByRestore(byte[] recordKey, byte[] record) {
         return LeaseReset.removedKeys(StoredLease.read(Tables.number(recordKey, 1), record));
+    }
+
+    /** Returns the key of the state record that holds the last applied membership. */
+    public static byte[] membershipKey() {
+        return Tables.MEMBERSHIP.clone();
+    }
+
+    /** Decodes the state record under {@link #membershipKey}. */
+    public static KvStateMachine.RecordedMembership membership(byte[] record) {
+        ByteBuffer command = ByteBuffer.wrap(record, Long.BYTES, record.length - Long.BYTES);
+        return new KvStateMachine.RecordedMembership(
+                Tables.number(record, 0), command.slice().asReadOnlyBuffer());
     }
 
     /** Returns the store's revision if this is the state record that holds it, and otherwise empty. */

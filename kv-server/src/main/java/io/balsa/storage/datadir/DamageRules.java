@@ -1,10 +1,12 @@
 package io.balsa.storage.datadir;
 
+import io.balsa.base.platform.AtomicFile;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * 12  any other file is lost                          recreates it       the state and the log
  * 13  reading a file of 2 or 4 to 6 fails             halts              as if that file were lost
  * 14  4 to 9, and log/ or state/ is a mount point     halts              nothing, until it is a symbolic link
+ * 15  log/ or state/ belongs to another cluster       halts              as if that part were lost
  * </pre>
  *
  * <p>A damaged store must not vote, so a quarantine costs the cluster no more than a halt. It leaves the same ways back:
@@ -49,6 +52,8 @@ public final class DamageRules {
 
     private static final List<String> TRACES =
             List.of("log/data.mdb", "log/tail", "state/data.mdb", "journal/data.mdb");
+
+    private static final String DIVERGED = "has diverged from the majority";
 
     private DamageRules() {}
 
@@ -106,11 +111,33 @@ public final class DamageRules {
         return null;
     }
 
-    /** Row 9: throws if the store was quarantined for divergence. Its state passes every other check. */
+    /** Row 9: records divergence in the store, where it stays if the server halts. The state passes every other check. */
+    static void recordIfDiverged(Path store, String reason) {
+        try {
+            if (reason.contains(DIVERGED) && !hasDiverged(store)) {
+                new AtomicFile(
+                                store.resolve(Quarantine.REASON),
+                                ".new",
+                                AtomicFile.DEFAULT_MODE,
+                                AtomicFile.Flush.CONTENT_AND_NAME)
+                        .write((reason + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException failure) {
+            throw new StorageException(
+                    reason + " That cannot be recorded, so do not recover this server: " + failure, failure);
+        }
+    }
+
+    static boolean hasDiverged(Path store) throws IOException {
+        Path file = store.resolve(Quarantine.REASON);
+        return Files.exists(file) && Files.readString(file).contains(DIVERGED);
+    }
+
+    /** Row 9: throws if the store was quarantined, or its server has halted, for divergence. */
     public static void checkNotDiverged(Path store) {
         Path file = store.resolve(Quarantine.REASON);
         try {
-            if (Files.exists(file) && Files.readString(file).contains("has diverged from the majority")) {
+            if (hasDiverged(store)) {
                 throw new CorruptStoreException(store.resolve("state") + " differed from the majority's. If you have"
                         + " replaced it, or want to use it nevertheless, delete " + file + ".");
             }

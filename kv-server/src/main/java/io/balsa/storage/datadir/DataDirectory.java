@@ -6,6 +6,7 @@ import io.balsa.base.platform.NativeLibraries;
 import io.balsa.base.platform.Platform;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
+import io.balsa.raft.Member;
 import io.balsa.raft.Membership;
 import io.balsa.raft.NodeId;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ import org.lmdbjava.Meta;
  *   journal/    for diagnostics only: an LMDB environment with the recent elections, and the lock history in "locks"
  *   outdated-peers  what this server has learned about the other members; optional
  *   operator.token  the token that --auth has generated, if this server was the first leader
+ *   reason.txt  present after a halt for divergence; keeps servers and recovery from using the state
  *   reserve     reserved space, released so that deletes succeed on a full disk
  *   native/     the libraries of LMDB and Netty, unpacked from the jar (except on Windows); cleared at each start
  *   set-aside-TIME/  quarantined corrupt stores, with their identity and the reason; never deleted
@@ -330,6 +333,30 @@ public final class DataDirectory implements AutoCloseable {
         return identity != null && !identity.known().voters().isEmpty();
     }
 
+    /** Like {@link #committedClusterUuid()}, without locking or changing anything. It is empty if the identity is lost. */
+    public static String committedClusterUuid(Path path) {
+        return readIfIntact(path)
+                .map(identity -> identity.cluster().committedUuid())
+                .orElse("");
+    }
+
+    /** Returns whether a membership consists of this directory alone, without locking or changing anything. */
+    public static boolean isSoleMember(Path path, Membership membership) {
+        List<String> ids =
+                membership.members().stream().map(Member::directoryId).toList();
+        return readIfIntact(path)
+                .filter(identity -> ids.equals(List.of(identity.directoryId())))
+                .isPresent();
+    }
+
+    private static Optional<Identity> readIfIntact(Path path) {
+        try {
+            return Optional.ofNullable(read(path));
+        } catch (IOException | StorageException lost) {
+            return Optional.empty();
+        }
+    }
+
     /** Creates or empties a subdirectory. It does not recreate a data directory that has been moved. */
     public static void clear(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -398,6 +425,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns whether the stored UUID is from a committed log entry. Only then does it outlast a quarantine. */
     public boolean isClusterUuidCommitted() {
         return identity.cluster().isUuidCommitted();
+    }
+
+    /** Returns the stored UUID if it is committed, and otherwise an empty string. */
+    public String committedClusterUuid() {
+        return identity.cluster().committedUuid();
     }
 
     public synchronized void storeClusterUuid(String uuid, boolean isCommitted) {
@@ -504,6 +536,7 @@ public final class DataDirectory implements AutoCloseable {
      * @throws StorageException if {@link DamageRules} requires a halt instead, or the disk fails
      */
     public synchronized void quarantine(String reason, Instant now) {
+        DamageRules.recordIfDiverged(path, reason);
         DamageRules.checkMayQuarantine(path, identity, quarantinedStores().size(), reason);
         quarantineForRecovery(reason, now);
     }

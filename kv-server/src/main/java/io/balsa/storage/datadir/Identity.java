@@ -62,6 +62,10 @@ record Identity(
      * @param isImplicit whether this server created the cluster only because it had neither peers nor join
      */
     record Cluster(String id, String uuid, boolean isUuidCommitted, boolean isImplicit) {
+        String committedUuid() {
+            return isUuidCommitted ? uuid : "";
+        }
+
         Cluster withoutUncommittedUuid() {
             return isUuidCommitted ? this : new Cluster(id, "", false, isImplicit);
         }

@@ -28,10 +28,14 @@ public enum IncompleteMarker {
     }
 
     public void checkAbsent(Path directory) {
-        if (Files.exists(in(directory))) {
+        if (isSet(directory)) {
             throw new StorageException("'balsa " + command + "' has not finished in " + directory
                     + ". If it was interrupted, run it again.");
         }
+    }
+
+    public boolean isSet(Path directory) {
+        return Files.exists(in(directory));
     }
 
     Path in(Path directory) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * 1  set-aside.draft/             created with a copy of the identity, and reason.txt
  * 2  identity                     replaced: new directory ID, no membership, "moving":"set-aside-20261129T150107Z"
  * 3  set-aside-20261129T150107Z/  renamed from the draft
- * 4     log/ state/ state.new/    moved there, one by one
+ * 4     log/ state/ state.new/    moved there, one by one; also reason.txt, if it records divergence
  * 5  identity                     replaced: without "moving"
  * </pre>
  *
@@ -142,6 +142,12 @@ final class Quarantine {
                 DirectoryEntries.flush(directory);
                 afterStep.run();
             }
+        }
+        if (DamageRules.hasDiverged(directory)) {
+            Renames.atomically(directory.resolve(REASON), target.resolve(REASON));
+            DirectoryEntries.flush(target);
+            DirectoryEntries.flush(directory);
+            afterStep.run();
         }
         Identity moved = identity.withQuarantineFinished();
         moved.writeTo(directory.resolve("identity"));

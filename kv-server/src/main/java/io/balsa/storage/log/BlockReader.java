@@ -153,7 +153,11 @@ public final class BlockReader {
         return new EntryId(index(), term);
     }
 
-    LogEntry entry() {
+    public boolean isMembership() {
+        return block.get(at + 16) == LogEntry.Kind.MEMBERSHIP.code;
+    }
+
+    public LogEntry entry() {
         byte[] command = new byte[length];
         block.get(at + EntryCodec.ENTRY_HEADER_BYTES, command, 0, length);
         LogEntry.Kind kind = Objects.requireNonNull(LogEntry.Kind.of(block.get(at + 16)), "verified");

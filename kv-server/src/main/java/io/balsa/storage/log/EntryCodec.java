@@ -43,9 +43,10 @@ import org.jspecify.annotations.Nullable;
  * head (the log's metadata, stored in LMDB under key 0)
  *   0         1       4        8            16                20                28                36        44
  *   +---------+-------+--------+------------+-----------------+-----------------+-----------------+---------+--------+
- *   | version | 0 0 0 | vote   | term       | 0 (4)           | compacted index | compacted term  | opening | CRC32C |
+ *   | version | 0 0 0 | vote   | term       | cluster         | compacted index | compacted term  | opening | CRC32C |
  *   +---------+-------+--------+------------+-----------------+-----------------+-----------------+---------+--------+
  *   vote: the server's ID, or 0 for none.  compacted: the last compacted entry, initially zeros.
+ *   cluster: {@link #clusterTag} of the cluster's committed UUID, or 0 if it is unknown.
  *   opening: a random, nonzero number that changes each time the log is opened.
  * </pre>
  *
@@ -184,7 +185,7 @@ public final class EntryCodec {
         target.put(0, VERSION).put(1, (byte) 0).putShort(2, (short) 0);
         target.putInt(4, vote == null ? 0 : vote.value());
         target.putLong(8, head.hardState().currentTerm());
-        target.putInt(16, 0);
+        target.putInt(16, head.cluster());
         target.putLong(20, head.lastCompacted().index());
         target.putLong(28, head.lastCompacted().term());
         target.putLong(36, head.opening());
@@ -211,19 +212,29 @@ public final class EntryCodec {
             throw Corruption.found(file, "the term and vote record", "invalid vote for server " + vote);
         }
         HardState hardState = new HardState(source.getLong(8), vote == 0 ? null : new NodeId(vote));
-        return new Head(hardState, new EntryId(source.getLong(20), source.getLong(28)), source.getLong(36));
+        return new Head(
+                hardState, new EntryId(source.getLong(20), source.getLong(28)), source.getLong(36), source.getInt(16));
     }
 
-    /** The log's metadata: term and vote, last compacted entry, and the random number chosen when it was opened. */
-    public record Head(HardState hardState, EntryId lastCompacted, long opening) {
-        public static final Head INITIAL = new Head(HardState.INITIAL, EntryId.NONE, 0);
+    /** Returns the number that identifies a cluster in its logs; 0 for an empty UUID. */
+    public static int clusterTag(String uuid) {
+        return uuid.hashCode(); // Its algorithm is specified, so it can be stored.
+    }
+
+    /** The log's metadata: term and vote, last compacted entry, the random number chosen when it was opened, and its cluster. */
+    public record Head(HardState hardState, EntryId lastCompacted, long opening, int cluster) {
+        public static final Head INITIAL = new Head(HardState.INITIAL, EntryId.NONE, 0, 0);
 
         Head with(HardState newHardState) {
-            return new Head(newHardState, lastCompacted, opening);
+            return new Head(newHardState, lastCompacted, opening, cluster);
         }
 
         Head with(EntryId newLastCompacted) {
-            return new Head(hardState, newLastCompacted, opening);
+            return new Head(hardState, newLastCompacted, opening, cluster);
+        }
+
+        Head withCluster(int tag) {
+            return new Head(hardState, lastCompacted, opening, tag);
         }
 
         /**
@@ -236,7 +247,7 @@ public final class EntryCodec {
             while (candidate == 0) {
                 candidate = random.nextLong();
             }
-            return new Head(hardState, lastCompacted, candidate);
+            return new Head(hardState, lastCompacted, candidate, cluster);
         }
 
         Seal seal(long commit) {
@@ -251,6 +262,7 @@ public final class EntryCodec {
         public boolean equals(@Nullable Object other) {
             return other instanceof Head that
                     && opening == that.opening
+                    && cluster == that.cluster
                     && hardState.equals(that.hardState)
                     && lastCompacted.equals(that.lastCompacted);
         }

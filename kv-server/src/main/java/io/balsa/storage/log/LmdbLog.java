@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
 
     private final Flusher flusher;
     private @Nullable BackgroundAppend appending;
+    private @Nullable Supplier<String> clusterUuid;
     private long trimTarget;
     private boolean trimDue;
     private volatile long usedBytes;
@@ -161,6 +163,20 @@ public final class LmdbLog implements Storage, AutoCloseable {
     /** Returns the size of the map, which is smaller than requested if address space was short. Thread-safe. */
     public long mapBytes() {
         return tree.mapBytes();
+    }
+
+    /** Returns the stored {@link EntryCodec#clusterTag}. */
+    public int clusterTag() {
+        return tree.head().cluster();
+    }
+
+    /** Makes every later write, and closing the log, store the cluster whose UUID is supplied. It is empty while unknown. */
+    public void recordCluster(Supplier<String> uuid) {
+        clusterUuid = uuid;
+    }
+
+    private int wantedClusterTag() {
+        return clusterUuid == null ? clusterTag() : EntryCodec.clusterTag(clusterUuid.get());
     }
 
     /** Sets {@link #retainableBytes}. Thread-safe. */
@@ -318,6 +334,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
     private boolean suitsWal(List<LogEntry> newEntries) {
         return onlyAppends(newEntries)
                 && !trimDue
+                && wantedClusterTag() == clusterTag()
                 && wal.hasCapacityFor(newEntries)
                 && !(bulkLoad.isActive() && EntryCodec.sizeOf(newEntries) > BULK_WAL_BYTES_MAX);
     }
@@ -337,7 +354,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
         added.addAll(newEntries);
         long replacedFrom =
                 newEntries.isEmpty() ? Long.MAX_VALUE : newEntries.get(0).index();
-        tree.commit(newHead, added, Math.min(trimTarget, replacedFrom));
+        tree.commit(newHead.withCluster(wantedClusterTag()), added, Math.min(trimTarget, replacedFrom));
         wal.clear();
         trimDue = false;
     }
@@ -436,7 +453,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
             if (appending != null) {
                 appending.finish(); // The flush still uses the file and the buffer.
             }
-            if (!failed && !abandoned && !wal.entries().isEmpty()) {
+            if (!failed && !abandoned && (!wal.entries().isEmpty() || wantedClusterTag() != clusterTag())) {
                 commit(tree.head(), List.of());
             }
         } finally {

@@ -15,10 +15,9 @@ public final class TailFile {
         path = logDirectory.resolve("tail");
     }
 
-    /** Returns the last entry of a log whose LMDB file has this head, last transaction and last entry. */
-    public EntryId lastAfter(EntryCodec.Head head, long transaction, EntryId last) {
-        List<LogEntry> entries = WriteAheadLog.recover(path, BYTES, head.seal(transaction), last.index() + 1);
-        return entries.isEmpty() ? last : entries.get(entries.size() - 1).id();
+    /** Returns the entries that follow an LMDB file with this head, last transaction and last entry. */
+    public List<LogEntry> entriesAfter(EntryCodec.Head head, long transaction, EntryId last) {
+        return WriteAheadLog.recover(path, BYTES, head.seal(transaction), last.index() + 1);
     }
 
     /** See {@link WriteAheadLog#lastAppended}. */

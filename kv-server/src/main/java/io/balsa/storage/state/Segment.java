@@ -154,11 +154,23 @@ public final class Segment {
     }
 
     /** Verifies the checksums of a segment's header and all of its records. */
-    public void verify(long segment, ByteBuffer stored) {
+    void verify(long segment, ByteBuffer stored) {
         open(segment, stored);
         while (next()) {
             // next() verifies each record.
         }
+    }
+
+    /** Like {@link #verify}, and returns the segment's last value of a key, or null. */
+    public byte @Nullable [] verifyAndFind(long segment, ByteBuffer stored, byte[] wanted) {
+        byte[] found = null;
+        open(segment, stored);
+        while (next()) {
+            if (Arrays.equals(key, 0, keyBytes, wanted, 0, wanted.length) && !isRemoval()) {
+                found = value();
+            }
+        }
+        return found;
     }
 
     /** Advances to the next record and verifies it. Returns false after the last record. */

@@ -26,7 +26,7 @@ final class LogFuzzTest implements FuzzTest {
         LogEntry next = new LogEntry(FIRST + 1, 2, ByteBuffer.wrap(new byte[] {1, 2, 3}));
         byte[] head = new byte[EntryCodec.HEAD_BYTES];
         HardState voted = new HardState(7, new NodeId(1));
-        codec.writeHead(ByteBuffer.wrap(head), new EntryCodec.Head(voted, new EntryId(4, 1), 99));
+        codec.writeHead(ByteBuffer.wrap(head), new EntryCodec.Head(voted, new EntryId(4, 1), 99, 5));
         return List.of(block(List.of(empty)), block(List.of(empty, next)), head);
     }
 

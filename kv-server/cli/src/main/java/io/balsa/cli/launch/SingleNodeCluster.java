@@ -86,6 +86,7 @@ record SingleNodeCluster(String id, String raft) {
         LogEntry membership = membership(store.directory(), index + 1, term);
         Outcome unused = machine.applyMembership(membership.index(), membership.command(), CommandVersions.FLOOR);
         store.checkpoint();
+        store.leaveCluster();
         store.log().write(new HardState(term, null), List.of());
         store.log().reset(new EntryId(index, term));
         store.log().write(null, List.of(membership));
