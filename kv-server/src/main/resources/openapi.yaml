@@ -1946,7 +1946,8 @@ paths:
       summary: Discard the history before a revision
       description: |
         Makes `revision` the oldest readable revision. A revision that is already compacted changes nothing. History limits
-        itself by size and age, so this is needed only to withdraw old values early. Requires the cluster permission `operate`.
+        itself by size and age, so this is needed only to withdraw old values early. That includes the values that `revision`
+        replaced, which watches omit from then on. Requires the cluster permission `operate`.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -3626,7 +3627,7 @@ components:
       required: [enabled]
       properties:
         enabled: {type: boolean}
-        maxBytes: {description: "The size limit. If omitted, it is unchanged, or 256 MiB when history is first enabled.", type: integer, format: int64, minimum: 1048576, maximum: 4294967296}
+        maxBytes: {description: "The size limit, at most a quarter of the server's `--state-map-gb`. If omitted, it is unchanged, or 256 MiB when history is first enabled.", type: integer, format: int64, minimum: 1048576, maximum: 4294967296}
         maxAge: {description: "The age limit, from `1s` to `365d`, such as `90m` or `7d`. If omitted, it is unchanged, or `24h` when history is first enabled.", type: string, pattern: '^([0-9]{1,9}(\.[0-9]{1,9})?(ms|s|m|h|d)){1,5}$'}
     Compaction:
       type: object

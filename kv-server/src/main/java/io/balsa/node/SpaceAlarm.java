@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param actual the size of the state or the free space, respectively, in bytes
  */
 public record SpaceAlarm(Kind kind, long limit, long actual) {
-    /** The limit that was reached: the state's quota or the minimum free disk space. */
+    /** The limit that was reached: the state's quota, or the minimum free space on the disk or in the state's map. */
     public enum Kind {
         QUOTA(1),
         DISK(2);

@@ -75,7 +75,12 @@ final class ConsensusCore {
         return new RaftLoop(
                 raft,
                 stateMachine,
-                new RaftLoop.Disk(store.log(), snapshots, new Compaction(config.compaction()), store.voterRecorder()),
+                new RaftLoop.Disk(
+                        store.log(),
+                        snapshots,
+                        new Compaction(
+                                config.compaction().within(store.mapBytes().log())),
+                        store.voterRecorder()),
                 transport,
                 revisionListener,
                 observer,

@@ -80,7 +80,7 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
                             + " rejected until space is available; reads and deletes still work",
                     self,
                     own == null ? "another voter" : "this server",
-                    describe(now));
+                    own != null && space.isMapFull() ? describeMap(own) : describe(now));
         } else if (before != null && now == null) {
             LOG.info(
                     "{}: storage space recovered: {} MiB available on this server", self, space.freeSpaceBytes() >> 20);
@@ -97,10 +97,18 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
         }
     }
 
+    private static String describeMap(SpaceAlarm alarm) {
+        return "the data and the history need more than half of the state's map, or " + (alarm.limit() >> 20)
+                + " MiB. Delete keys, lower the limit of history, or restart with a larger --state-map-gb and enough"
+                + " address space (ulimit -v, or LimitAS under systemd)";
+    }
+
     private static String describe(SpaceAlarm alarm) {
         return switch (alarm.kind()) {
             case QUOTA -> "the data takes " + alarm.actual() + " bytes, and --quota-mb allows " + alarm.limit();
-            case DISK -> alarm.actual() + " bytes are free or reusable, and --min-free-mb requires " + alarm.limit();
+            case DISK ->
+                alarm.actual() + " bytes are free or reusable, and --min-free-mb or --state-map-gb requires "
+                        + alarm.limit();
         };
     }
 }

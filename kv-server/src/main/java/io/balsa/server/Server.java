@@ -301,6 +301,7 @@ public final class Server implements AutoCloseable {
                 watches,
                 new StoreView(this::storeSizes, spaceMonitor)
                         .withQuotaBytes(config.store().space().quotaBytes())
+                        .withHistoryBytesMax(store.space().historyBytesMax())
                         .withMinFreeBytes(config.store().space().minFreeBytes()),
                 new StoreBackups(store),
                 new Budgets(limits, host.reserveSize(), metrics),
@@ -376,7 +377,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void open() throws IOException, InterruptedException {
-        PlatformWarnings.log(config, store.mapBytes());
+        PlatformWarnings.log();
         leadership.start();
         store.space().snapshotSpace().expect(vitals::leaderSnapshotBytes);
         closeStack

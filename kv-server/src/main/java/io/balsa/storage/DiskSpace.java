@@ -15,7 +15,7 @@ import java.nio.file.Files;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a server's disk usage against the quota and the minimum free space. The state reuses its freed pages or
+ * Checks a server's disk usage against the quota, the minimum free space and the state's map. The state reuses its freed pages or
  * returns them to the file system, so they count as free space. Deletes alone can therefore clear both alarms, provided that the store itself
  * filled the disk. Each alarm clears with a margin, to avoid flapping. One thread calls {@link #measure}, and any
  * thread may read the results.
@@ -47,6 +47,9 @@ public final class DiskSpace implements SpaceStatus {
     /** The log that is retained for a lagging follower even on a full disk. The log's file is preallocated by as much. */
     private static final long RETAINABLE_LOG_BYTES_MIN = 16 << 20;
 
+    /** The live data may fill 1/2 of the state's map. The rest is for garbage, and for the writes that precede an alarm. */
+    private static final int MAP_FREE_DIVISOR = 2;
+
     private static final long LOG_SPARE_BYTES_MIN = 8 << 20;
     private static final long STATE_SPARE_BYTES_MIN = 2 * BufferedState.TABLE_BYTES_DEFAULT;
 
@@ -69,11 +72,13 @@ public final class DiskSpace implements SpaceStatus {
     private final BufferedState state;
     private final Limits limits;
     private final ReserveFile reserve;
+    private final long mapBytes;
 
     /** Cached, because the JDK reads the entire mount table to find it. */
     private @Nullable FileStore fileStore;
 
     private volatile @Nullable SpaceAlarm spaceAlarm;
+    private volatile boolean isMapFull;
     private volatile long freeSpaceBytes = Long.MAX_VALUE;
     private volatile DiskUsage usage = DiskUsage.UNKNOWN;
 
@@ -82,6 +87,7 @@ public final class DiskSpace implements SpaceStatus {
         this.log = log;
         this.state = state;
         this.limits = limits;
+        this.mapBytes = state.mapBytes();
         // A snapshot must leave enough free space on the file system not to raise the alarm.
         long marginBytes = limits.minFreeBytes() / 10 * FREE_CLEARS_TENTHS / FILE_SYSTEM_FREE_DIVISOR;
         this.snapshotSpace = new SnapshotSpace(state, directory.incomingState(), marginBytes);
@@ -91,6 +97,16 @@ public final class DiskSpace implements SpaceStatus {
     @Override
     public @Nullable SpaceAlarm spaceAlarm() {
         return spaceAlarm;
+    }
+
+    /** Returns whether the state's map, and not the disk, has caused the {@link #spaceAlarm}. */
+    public boolean isMapFull() {
+        return isMapFull;
+    }
+
+    /** Returns the highest size limit of history that leaves as much of the state's map to the keys. */
+    public long historyBytesMax() {
+        return mapBytes / MAP_FREE_DIVISOR / 2;
     }
 
     public SnapshotSpace snapshotSpace() {
@@ -143,7 +159,11 @@ public final class DiskSpace implements SpaceStatus {
         long logSpare = logFileBytes - log.liveBytes();
         long stateSpare = state.freePageBytes() - Math.max(0, state.usedBytes() - stateFileBytes);
         boolean hasSparePages = logSpare >= LOG_SPARE_BYTES_MIN && stateSpare >= STATE_SPARE_BYTES_MIN;
-        spaceAlarm = evaluate(new Measurement(quotaUsedBytes(), reusable, free, hasSparePages), limits, spaceAlarm);
+        SpaceAlarm mapAlarm = evaluateMap(state.liveBytes(), mapBytes, isMapFull);
+        isMapFull = mapAlarm != null;
+        spaceAlarm = mapAlarm != null
+                ? mapAlarm
+                : evaluate(new Measurement(quotaUsedBytes(), reusable, free, hasSparePages), limits, spaceAlarm);
         usage = new DiskUsage(
                 stateFileBytes + logFileBytes,
                 state.liveBytes(),
@@ -155,6 +175,15 @@ public final class DiskSpace implements SpaceStatus {
             // On a compressing file system, the size of the free pages is unknown until they are released.
             state.releaseFreePages();
         }
+    }
+
+    /** Treats the map like a disk, because it also holds what the quota exempts, and deletes must not move values into history. */
+    private static @Nullable SpaceAlarm evaluateMap(long liveBytes, long mapBytes, boolean wasFull) {
+        long required = mapBytes / MAP_FREE_DIVISOR;
+        long free = Math.max(0, mapBytes - liveBytes);
+        return free < (wasFull ? required / 10 * FREE_CLEARS_TENTHS : required)
+                ? new SpaceAlarm(SpaceAlarm.Kind.DISK, required, free)
+                : null;
     }
 
     static @Nullable SpaceAlarm evaluate(Measurement measure, Limits limits, @Nullable SpaceAlarm before) {

@@ -3,8 +3,15 @@ package io.balsa.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.Key;
+import io.balsa.kv.Precondition;
+import io.balsa.kv.Query;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.CorruptStoreException;
+import io.balsa.node.SpaceAlarm;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
@@ -21,6 +28,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +55,33 @@ final class StoreTest {
             assertThat(store.log().last().index()).isEqualTo(1);
             assertThat(store.log().hardState()).isEqualTo(new HardState(3, SELF));
             assertThat(store.directory().clusterId()).isEqualTo("kon-tiki");
+        }
+    }
+
+    @Test
+    void alarmKeepsKeysAndHistoryFromFillingTheMap() {
+        Store.Config small = new Store.Config(
+                true, new Store.MapBytes(64 << 20, 64 << 20), new DiskSpace.Limits(1L << 40, 0), 1 << 20, 0);
+        try (Store store = Store.open(directory, "kon-tiki", SELF, small, StoreObserver.NONE)) {
+            KvStateMachine machine = new KvStateMachine(store.state());
+            Consumer<Command> write = command -> {
+                machine.apply(machine.lastApplied() + 1, CommandCodec.encode(command));
+                store.checkpoint();
+                store.space().measure();
+            };
+            write.accept(new HistoryCommand.Enable(HistoryCommand.Enable.BYTES_MAX, 0));
+            for (int i = 0; store.space().spaceAlarm() == null; i++) {
+                write.accept(
+                        new Command.Put(Key.of("k" + i % 20), ByteBuffer.allocate(500_000), Precondition.NONE, false));
+            }
+            assertThat(store.space().isMapFull()).isTrue();
+            assertThat(store.space().spaceAlarm()).extracting(SpaceAlarm::kind).isEqualTo(SpaceAlarm.Kind.DISK);
+
+            write.accept(new HistoryCommand.Compact(Query.At.NOW));
+            while (machine.history().hasChangesToDrop()) {
+                write.accept(new HistoryCommand.Trim(0));
+            }
+            assertThat(store.space().spaceAlarm()).isNull();
         }
     }
 

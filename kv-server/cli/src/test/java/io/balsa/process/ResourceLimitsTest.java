@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs ulimit -v")
 final class ResourceLimitsTest {
     @Test
-    void theServerNamesBothLimitsAndTheToolsWork(@TempDir Path directory) throws Exception {
+    void theServerAndTheToolsWork(@TempDir Path directory) throws Exception {
         int port = Ports.free();
         String data = "--data-dir=" + directory.resolve("data");
         String raft = "--raft=127.0.0.1:" + Ports.free();
@@ -37,8 +37,7 @@ final class ResourceLimitsTest {
         try {
             await().atMost(Duration.ofMinutes(2))
                     .until(() -> !server.isAlive() || server.logged().contains("serves HTTP"));
-            assertThat(server.logged())
-                    .contains("serves HTTP", "too little address space", "the limit on open files is 1024");
+            assertThat(server.logged()).contains("serves HTTP", "the limit on open files is 1024");
             assertSucceeds("put", "k", "v", "--endpoints=" + server.http(), "--timeout=60s");
             assertSucceeds("backup", backup, "--endpoints=" + server.http(), "--timeout=60s");
             assertServesACrowd(port);

@@ -45,6 +45,12 @@ public final class Compaction {
                                 + heldBytesMax + ", " + ageTicksMax + " and " + retainedEntries);
             }
         }
+
+        /** Returns limits with which the log is compacted long before it fills a map of this size. */
+        public Limits within(long mapBytes) {
+            long bytes = Math.min(bytesMax, mapBytes / 4);
+            return new Limits(entriesMax, Math.min(bytesMin, bytes), bytes, ageTicksMax, retainedEntries, heldBytesMax);
+        }
     }
 
     /**

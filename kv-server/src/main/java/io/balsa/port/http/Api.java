@@ -107,7 +107,7 @@ public record Api(
                 new RangeService(gateway, watches),
                 new VersionService(gateway),
                 new TimeService(gateway),
-                new HistoryService(gateway, authorizer),
+                new HistoryService(gateway, authorizer, store.historyBytesMax()),
                 new BatchService(gateway, renewals),
                 new AppendService(gateway),
                 new TxnService(gateway),

@@ -40,11 +40,12 @@ final class ServerChecks {
                             "If the other servers have a leader, stop it, empty its data directory, and start it with --join, and without --peers. Otherwise do not stop it before"
                                     + " you have run 'balsa backup FILE'. That is rejected only if another server has newer data, from which you can recover."));
         } else if (status.text("writable").equals("false")) {
-            findings.add(new Finding(
-                    LOW_DISK_SPACE,
-                    id,
-                    "the server rejects writes that add data, because the quota is exceeded or a voter's disk is full",
-                    "Delete keys, free disk space, or raise --quota-mb on all servers."));
+            findings.add(
+                    new Finding(
+                            LOW_DISK_SPACE,
+                            id,
+                            "the server rejects writes that add data, because the quota is exceeded or a voter's disk is full",
+                            "Delete keys, free disk space, or raise --quota-mb on all servers. If a server logs that its map is too small, raise --state-map-gb."));
         }
         if (status.has("certificateExpiresAt")) {
             certificate(id, Instant.parse(status.text("certificateExpiresAt")), now)

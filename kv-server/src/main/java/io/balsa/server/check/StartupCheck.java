@@ -10,7 +10,6 @@ import io.balsa.server.check.StartupReport.Item;
 import io.balsa.server.check.StartupReport.Severity;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
-import io.balsa.storage.Store;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.datadir.DirectorySummary;
 import io.balsa.tls.CertificateCheck;
@@ -250,14 +249,6 @@ public final class StartupCheck {
      */
     private void limits(int connectionsMax) {
         Compaction.Limits compaction = config.compaction();
-        Store.MapBytes maps = config.store().mapBytes();
-        long quotaBytes = config.store().space().quotaBytes();
-        if (quotaBytes > maps.state() && quotaBytes != ServerConfig.QUOTA_MIB_DEFAULT << 20) {
-            report.ignored("--quota-mb", "the state cannot grow beyond --state-map-gb", "Raise --state-map-gb.");
-        }
-        if (compaction.bytesMax() > maps.log()) {
-            report.ignored("--compact-mb", "the log cannot grow beyond --log-map-gb", "Raise --log-map-gb.");
-        }
         long tailMax = compaction.entriesMax() / 2;
         if (compaction.retainedEntries() > tailMax
                 && compaction.retainedEntries() != Compaction.Limits.RETAINED_ENTRIES_DEFAULT) {

@@ -56,6 +56,7 @@ final class CheckpointWriter {
     private final KeyIndex index;
     private final Segment old;
     private final long tableBytes;
+    private final long mapBytes;
     private final File file;
     private final ByteBuffer buffer = SegmentWriter.newBuffer();
     private ByteBuffer oldBytes = SegmentWriter.newBuffer();
@@ -92,13 +93,15 @@ final class CheckpointWriter {
      * @param tableBytes the capacity of a memtable; each checkpoint may garbage-collect at least this many bytes of
      *     segments
      */
-    CheckpointWriter(Dbi<ByteBuffer> dbi, StateLayout layout, Segments.Contents contents, long tableBytes) {
+    CheckpointWriter(
+            Dbi<ByteBuffer> dbi, StateLayout layout, Segments.Contents contents, long tableBytes, long mapBytes) {
         this.dbi = dbi;
         this.layout = layout;
         this.segments = new Segments(dbi, layout);
         this.index = contents.index();
         this.old = new Segment(layout.file());
         this.tableBytes = tableBytes;
+        this.mapBytes = mapBytes;
         this.file = layout.file().toFile();
         this.extent = new Extent(contents.first(), contents.first(), contents.next(), contents.bytes());
         this.written = extent;
@@ -170,7 +173,7 @@ final class CheckpointWriter {
         long bytes = Math.min(liveBytes() / 2 * 3, DEFERRED_TABLES_MAX * tableBytes);
         // Deferring cleaning leaves more garbage on disk. DiskSpace counts garbage as free space and would not notice
         // the disk filling up, so defer only if there is plenty of real free space.
-        return file.getUsableSpace() > 4 * bytes ? bytes : 0;
+        return Math.min(file.getUsableSpace(), mapBytes - extent.usedBytes()) > 4 * bytes ? bytes : 0;
     }
 
     /**

@@ -207,12 +207,14 @@ final class Checkpointer {
         return new Result(changes, complete);
     }
 
+    /** Returns the space on the disk or in the map, whichever is less. An allocated map needs no further disk space. */
     private CheckpointSpace space() {
+        CheckpointSpace inMap = new CheckpointSpace(freePageBytes(), env.info().mapSize - usedBytes, tableBytes);
         if (Platform.CURRENT.allocatesMaps()) {
-            // The file cannot grow, so the unused end of the map takes the place of the disk.
-            return new CheckpointSpace(freePageBytes(), env.info().mapSize - usedBytes, tableBytes);
+            return inMap;
         }
-        return diskSpace();
+        CheckpointSpace onDisk = diskSpace();
+        return inMap.onDisk() < onDisk.onDisk() && inMap.spareBytes(0) < onDisk.spareBytes(0) ? inMap : onDisk;
     }
 
     /** Only the disk delays writes. A full map must instead fail with the error that names it. */
@@ -298,7 +300,7 @@ final class Checkpointer {
     }
 
     private long withoutExempt(long live) {
-        return Math.max(0, live - writer.exemption().bytes(env.info().mapSize));
+        return Math.max(0, live - writer.exemption().bytes());
     }
 
     private StorageException fullOrThrow(long index, LmdbException failure) {

@@ -13,11 +13,7 @@ final class QuotaExemption {
     /** A key in LMDB's tree takes this many times its size, assuming that pages are half full and that long keys share no chunks. */
     private static final int TREE_SPACE_FACTOR = 2;
 
-    /** Results beyond this fraction of the map do count, because the quota is what keeps a small map from filling. */
-    private static final int MAP_SHARE_DIVISOR = 8;
-
-    private long historyBytes;
-    private long resultBytes;
+    private long bytes;
 
     void add(byte[] key, int keyBytes, long recordBytes) {
         change(key, footprint(keyBytes, recordBytes));
@@ -27,11 +23,9 @@ final class QuotaExemption {
         change(key, -footprint(keyBytes, recordBytes));
     }
 
-    private void change(byte[] key, long bytes) {
-        if (Tables.isHistory(key)) {
-            historyBytes += bytes;
-        } else if (Tables.isForRetries(key)) {
-            resultBytes += bytes;
+    private void change(byte[] key, long growth) {
+        if (Tables.isHistory(key) || Tables.isForRetries(key)) {
+            bytes += growth;
         }
     }
 
@@ -39,14 +33,13 @@ final class QuotaExemption {
         return recordBytes + TREE_SPACE_FACTOR * (keyBytes + (long) TREE_OVERHEAD_BYTES);
     }
 
-    long bytes(long mapBytes) {
-        return historyBytes + Math.min(resultBytes, mapBytes / MAP_SHARE_DIVISOR);
+    long bytes() {
+        return bytes;
     }
 
     QuotaExemption copy() {
         QuotaExemption copy = new QuotaExemption();
-        copy.historyBytes = historyBytes;
-        copy.resultBytes = resultBytes;
+        copy.bytes = bytes;
         return copy;
     }
 }

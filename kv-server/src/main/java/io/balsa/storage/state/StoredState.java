@@ -76,7 +76,8 @@ public final class StoredState {
         this.mapped = new MappedSegments(number -> segment(segments, number));
         mapped.ensureCapacity(contents.next() - contents.first());
         this.records = new RecordFinder(layout.file(), index, mapped);
-        this.writer = new CheckpointWriter(dbi, new StateLayout(layout.file()), contents, options.tableBytes());
+        this.writer = new CheckpointWriter(
+                dbi, new StateLayout(layout.file()), contents, options.tableBytes(), env.info().mapSize);
         this.reclaimer = new PageReclaimer(layout.file());
         this.checkpointer = new Checkpointer(env, dbi, writer, reclaimer, layout.file(), checkpointed, options);
     }

@@ -91,4 +91,13 @@ final class CompactionTest {
         assertThat(compaction.compactUpTo(0, new Compaction.Log(0, 50, 25_000, 0, 50, 3, 24_999)))
                 .isEqualTo(40);
     }
+
+    @Test
+    void logIsCompactedBeforeItFillsItsMap() {
+        Compaction.Limits limits = new Compaction.Limits(1_000_000, 1 << 20, 1L << 40, 1_000_000, 0, 1L << 40);
+        Compaction.Log log = new Compaction.Log(0, 100, 300 << 20, 1L << 40, 100, 100, 1L << 40);
+
+        assertThat(new Compaction(limits.within(64L << 30)).compactUpTo(0, log)).isZero();
+        assertThat(new Compaction(limits.within(1L << 30)).compactUpTo(0, log)).isEqualTo(100);
+    }
 }

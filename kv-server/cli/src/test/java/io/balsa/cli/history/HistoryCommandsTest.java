@@ -101,7 +101,8 @@ final class HistoryCommandsTest {
             assertThat(run.exit()).as(command).isEqualTo(4);
             assertThat(run.err()).as(command).hasLineCount(1).contains("balsa history on");
         }
-        assertThat(ok("history on --max-mb 4096 --max-age 365d")).contains("of at most 4096 MiB", "of at most 365d");
+        assertThat(server.run("history on --max-mb 257").err()).contains("at most 256 MiB", "--state-map-gb");
+        assertThat(ok("history on --max-mb 256 --max-age 365d")).contains("of at most 256 MiB", "of at most 365d");
         assertThat(ok("history on --max-mb 8 --max-age 90m")).contains("of at most 8 MiB", "of at most 1h 30m");
         assertThat(ok("history status -o json"))
                 .startsWith("{\"enabled\":true,\"maxBytes\":8388608,\"maxAgeMillis\":5400000,");

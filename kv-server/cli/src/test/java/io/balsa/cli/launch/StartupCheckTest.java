@@ -210,8 +210,6 @@ final class StartupCheckTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--quota-mb, 2048",
-        "--compact-mb, 2048",
         "--compact-tail, 100001",
         "--client-connections, 20001",
         "--advertise-http, localhost:8081",

@@ -36,8 +36,11 @@ public final class HistoryService implements Service {
 
     private final NodeGateway gateway;
     private final ClusterAuthorizer authorizer;
+    private final long storableBytes;
 
-    public HistoryService(NodeGateway gateway, ClusterAuthorizer authorizer) {
+    /** @param storableBytes the highest size limit that this server's map can hold */
+    public HistoryService(NodeGateway gateway, ClusterAuthorizer authorizer, long storableBytes) {
+        this.storableBytes = storableBytes;
         this.gateway = gateway;
         this.authorizer = authorizer;
     }
@@ -61,7 +64,7 @@ public final class HistoryService implements Service {
         exchange.readBody(Limits.REQUEST_BYTES_MAX, "the request body", body -> write(exchange, settings(body)));
     }
 
-    private static HistoryCommand settings(ByteBuffer body) {
+    private HistoryCommand settings(ByteBuffer body) {
         JsonBody json = JsonBody.read(
                 body,
                 "a JSON object such as {\"enabled\":true,\"maxBytes\":268435456,\"maxAge\":\"24h\"}",
@@ -81,11 +84,16 @@ public final class HistoryService implements Service {
     }
 
     /** Returns the requested size limit of history, or 0 to keep the current one. */
-    private static long bytesMax(JsonBody json) {
+    private long bytesMax(JsonBody json) {
         Long bytes = json.number("maxBytes");
         if (bytes != null && (bytes < BYTES_MIN || bytes > HistoryCommand.Enable.BYTES_MAX)) {
             throw new Refused(Problem.badRequest("'maxBytes' must be from " + BYTES_MIN + " (1 MiB) to "
                     + HistoryCommand.Enable.BYTES_MAX + " (4 GiB), not " + bytes));
+        }
+        if (bytes != null && bytes > storableBytes) {
+            throw new Refused(Problem.badRequest("history can take at most " + (storableBytes >> 20)
+                    + " MiB, a quarter of the state's map; choose a lower limit, or restart all servers with a larger"
+                    + " --state-map-gb and enough address space (ulimit -v)"));
         }
         return bytes == null ? 0 : bytes;
     }

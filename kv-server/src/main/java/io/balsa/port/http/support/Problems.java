@@ -164,7 +164,8 @@ public final class Problems {
         String detail = spaceAlarm.kind() == SpaceAlarm.Kind.QUOTA
                 ? "the stored data uses " + spaceAlarm.actual() + " bytes, and the quota is " + spaceAlarm.limit()
                 : "a server in the cluster has " + spaceAlarm.actual()
-                        + " bytes of free disk space, less than the required " + spaceAlarm.limit() + " bytes";
+                        + " bytes of free disk space or of --state-map-gb, less than the required " + spaceAlarm.limit()
+                        + " bytes";
         return Problem.of(SPACE_QUOTA, detail + reads)
                 .with("limit", spaceAlarm.limit())
                 .with("actual", spaceAlarm.actual());
