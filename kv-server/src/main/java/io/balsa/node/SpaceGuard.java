@@ -3,19 +3,23 @@ package io.balsa.node;
 import io.balsa.kv.Command;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.IdempotencyLookup;
+import io.balsa.kv.Key;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
+import io.balsa.kv.TxnCondition;
+import io.balsa.kv.TxnOperation;
 import io.balsa.kv.codec.CommandCodec;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Rejects writes that would grow the state while the quota is exceeded or a disk is low on space. Reads, deletes and
- * membership changes are still accepted, and a follower leaves the decision to its leader. A fixed number of locks that
- * carry a value are still granted, so that clients can keep electing their own leaders. The retry of a write that was
+ * membership changes are still accepted, and a follower leaves the decision to its leader. A fixed number of permits, read
+ * locks and locks that carry a value are still granted, so that clients can keep electing their own leaders. The retry of a write that was
  * already applied gets its original result.
  *
  * <p>History retains deleted values. While a disk is full, each delete is therefore preceded by
@@ -24,7 +28,7 @@ import java.util.function.Consumer;
 public final class SpaceGuard extends DelegatingNode {
     /**
      * The number of additional leases that lock requests may create after space has run out. Even if these locks all
-     * carry a value, they take only about 15 MB in total.
+     * carry a value, they take only about 25 MB in total.
      */
     public static final int RESERVED_LOCKS = 10_000;
 
@@ -106,13 +110,20 @@ public final class SpaceGuard extends DelegatingNode {
     }
 
     private static boolean acquiresLock(Command command) {
-        if (command instanceof Command.Authenticated authenticated) {
-            return acquiresLock(authenticated.command());
-        }
-        if (command instanceof Command.Idempotent idempotent) {
-            return acquiresLock(idempotent.command());
-        }
-        return command instanceof LeaseCommand.Acquire;
+        Command unwrapped = command.unwrapped();
+        return unwrapped instanceof LeaseCommand.Acquire || (unwrapped instanceof Command.Txn txn && takesPermit(txn));
+    }
+
+    /** Returns whether a transaction takes a permit or a read lock (ADR 52): it tests a lock, and adds one small key with a new lease. */
+    private static boolean takesPermit(Command.Txn txn) {
+        List<TxnOperation> growing =
+                txn.operations().filter(TxnOperation::mayGrowState).toList();
+        return txn.conditions().stream().anyMatch(TxnCondition.OnLock.class::isInstance)
+                && growing.size() == 1
+                && growing.getFirst() instanceof TxnOperation.Append permit
+                && permit.isGranted()
+                && permit.append().prefix().length() <= Key.SHORT_BYTES_MAX
+                && permit.append().value().remaining() <= LeaseCommand.HOLDER_BYTES_MAX;
     }
 
     private boolean hasReserve(long leases) {
