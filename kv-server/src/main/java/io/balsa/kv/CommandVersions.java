@@ -83,6 +83,9 @@ public final class CommandVersions {
      */
     public static final int UNRECORDED_VALUES = 12;
 
+    /** {@link HistoryCommand.AdvanceForEtcd} records that the cluster serves etcd clients. */
+    public static final int ETCD_CLIENTS = 12;
+
     /**
      * The version that every server supports. A cluster starts at {@link #INITIAL}, or at the version of its stored data,
      * and its first leader raises it to this one.

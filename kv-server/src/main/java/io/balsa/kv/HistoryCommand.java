@@ -76,7 +76,8 @@ public sealed interface HistoryCommand extends Command {
 
     /**
      * Like {@link EnableForEtcd}, but also ensures that a watch can start at the current revision, which etcd clients
-     * rely on. If history lacks the changes of that revision, the store advances to a new, empty revision.
+     * rely on. If history lacks the changes of that revision, the store advances to a new, empty revision. From
+     * {@link CommandVersions#ETCD_CLIENTS} on, it also records that the cluster serves such clients.
      */
     record AdvanceForEtcd() implements HistoryCommand {
         @Override

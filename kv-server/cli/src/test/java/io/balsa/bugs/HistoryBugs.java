@@ -118,7 +118,7 @@ final class HistoryBugs {
                                 "values are left unrecorded before command version 12",
                                 "history",
                                 TEST + "beforeCommandVersion12ARangeDeleteTooLargeToRecordDiscardsEarlierHistory")
-                        .by(HISTORY, "!fits && !survivesLargeWrites", "false"),
+                        .by(HISTORY, "!fits && !hasVersion12Rules", "false"),
                 tested(
                                 "a read returns a placeholder for an unrecorded value",
                                 "history",

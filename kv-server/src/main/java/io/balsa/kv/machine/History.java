@@ -52,7 +52,7 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
     private long frozenBytes = NOT_FROZEN;
 
     /** Whether the rules of {@link CommandVersions#UNRECORDED_VALUES} apply. */
-    private boolean survivesLargeWrites;
+    private boolean hasVersion12Rules;
 
     private long entryBytes;
     private long entryLimit;
@@ -89,7 +89,7 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         clock = Tables.number(settings, 32);
         byte[] freeze = hasBeenEnabled ? records.get(Tables.HISTORY_FREEZE) : null;
         frozenBytes = freeze == null ? NOT_FROZEN : Tables.number(freeze, 0);
-        survivesLargeWrites = hasBeenEnabled && records.get(Tables.HISTORY_RULES) != null;
+        hasVersion12Rules = hasBeenEnabled && records.get(Tables.HISTORY_RULES) != null;
         blocks.reload();
         times.reload();
         overhead.reload();
@@ -114,9 +114,9 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         }
     }
 
-    /** Makes a write that is too large lose only its own previous values from now on. Call {@link #countOverhead} first. */
-    void surviveLargeWrites() {
-        survivesLargeWrites = true;
+    /** Applies the rules of {@link CommandVersions#UNRECORDED_VALUES} from now on. Call {@link #countOverhead} first. */
+    void enableVersion12Rules() {
+        hasVersion12Rules = true;
         records.put(Tables.HISTORY_RULES, new byte[0]);
     }
 
@@ -167,7 +167,7 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
     }
 
     private void limitEntry(long bytes) {
-        if (survivesLargeWrites) {
+        if (hasVersion12Rules) {
             // Previous values must not displace all other changes. They get half of the size limit, and half of the
             // slack.
             long frozenSpace = Math.max(0, frozenBytes - FROZEN_SLACK_BYTES / 2 - bytes());
@@ -192,13 +192,13 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
     boolean record(long changedAt, byte kind, byte[] keyRecord, byte[] after, byte[] before) {
         if (kind == ChangeLog.PUT && frozenBytes != NOT_FROZEN) {
             unfreeze(); // History is frozen for low disk space. An accepted put shows that there is space again.
-            if (survivesLargeWrites && entryBytes == 0) {
+            if (hasVersion12Rules && entryBytes == 0) {
                 beginEntry();
             }
         }
         entryBytes += RecordedChange.size(keyRecord, after, before);
         boolean fits = recordsPreviousValues();
-        if (!fits && !survivesLargeWrites) {
+        if (!fits && !hasVersion12Rules) {
             if (changedAt > blocks.dropped()) {
                 blocks.discardThrough(changedAt);
                 times.skipped(changedAt);
@@ -253,7 +253,15 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         if (changesAfter() >= revision.last()) {
             revision.skip(1);
         }
+        if (hasVersion12Rules) {
+            records.put(Tables.ETCD_CLIENTS, new byte[0]);
+        }
         return changed();
+    }
+
+    /** See {@link HistoryView#mayHaveServedEtcdClients}. */
+    boolean mayHaveServedEtcdClients() {
+        return records.get(Tables.ETCD_CLIENTS) != null || (enabled && !hasVersion12Rules);
     }
 
     @Override

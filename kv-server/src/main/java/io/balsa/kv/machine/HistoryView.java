@@ -21,6 +21,11 @@ public final class HistoryView {
         return history.isEnabled();
     }
 
+    /** Returns whether the etcd port has had a client. Before command version 12, its only trace is that history is on. */
+    public boolean mayHaveServedEtcdClients() {
+        return history.mayHaveServedEtcdClients();
+    }
+
     /** Returns whether history is on, but records no times until a {@link HistoryCommand.Stamp} is applied. */
     public boolean awaitsFirstStamp() {
         return history.isEnabled() && !history.times.hasBegun();

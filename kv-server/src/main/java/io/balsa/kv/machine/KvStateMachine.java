@@ -254,7 +254,7 @@ public final class KvStateMachine {
             history.countOverhead();
         }
         if (commandVersion >= CommandVersions.UNRECORDED_VALUES) {
-            history.surviveLargeWrites();
+            history.enableVersion12Rules();
         }
         ByteBuffer record = ByteBuffer.allocate(Long.BYTES + membership.remaining());
         record.putLong(index).put(membership.duplicate());

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *                      04 | 0a                   history extent: dropped revision:8 | number of the open block:8
  *                      04 | 0b                   the last generated etcd lease ID:8
  *                      04 | 0c                   empty; present once data of command version 7 has been stored
+ *                      04 | 0d                   empty; present once the etcd port has had a client under command version 12
  *   leases             05 | lease:8              StoredLease
  *   keys of a lease    06 | lease:8 | key        empty
  *   locks              07 | name, 1 to 255       first lease of the queue, which holds it:8 | last:8
@@ -79,6 +80,7 @@ public final class Tables {
     static final byte[] HISTORY_EXTENT = {4, 10};
     static final byte[] ETCD_LEASE_ID = {4, 11};
     static final byte[] VERSION_7_DATA = {4, 12};
+    static final byte[] ETCD_CLIENTS = {4, 13};
 
     static final byte ROLE = 1;
     static final byte USER = 2;

@@ -287,6 +287,18 @@ class HistoryLimitsTest {
     }
 
     @Test
+    void etcdClientsAreAssumedBeforeCommandVersion12AndRecordedAfterwards() {
+        apply(new HistoryCommand.AdvanceForEtcd());
+        assertThat(state.get(Tables.ETCD_CLIENTS)).isNull();
+        assertThat(machine.history().mayHaveServedEtcdClients()).isTrue();
+
+        requireVersion(CommandVersions.ETCD_CLIENTS);
+        assertThat(machine.history().mayHaveServedEtcdClients()).isFalse();
+        apply(new HistoryCommand.AdvanceForEtcd());
+        assertThat(machine.history().mayHaveServedEtcdClients()).isTrue();
+    }
+
+    @Test
     void restoreEndsTheRulesOfCommandVersion12() {
         fillLease();
         machine.resetForNewCluster(1_000, false, () -> {});

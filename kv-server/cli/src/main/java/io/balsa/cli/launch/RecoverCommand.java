@@ -196,7 +196,7 @@ public final class RecoverCommand extends OfflineCommand {
             store.checkpoint();
             return true;
         });
-        revisions.requireChoice(machine); // An entry that did not fit into memory may have turned history on.
+        revisions.requireChoice(machine); // An entry that did not fit into memory may have recorded etcd clients.
         long removedKeys = machine.keysRemovedByReset();
         long firstRevision = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
         long term = Math.max(log.hardState().currentTerm(), log.last().term()) + 1;

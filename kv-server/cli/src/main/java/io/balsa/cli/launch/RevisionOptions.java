@@ -69,8 +69,8 @@ final class RevisionOptions {
 
     @Option(
             names = "--long-revisions",
-            description = "Use revisions of 16 digits, which cannot be undone. This is the default, unless history is"
-                    + " on: the cluster may then serve etcd clients, and needs this option or --short-revisions.")
+            description = "Use revisions of 16 digits, which cannot be undone. This is the default, unless the cluster"
+                    + " may have served etcd clients: it then needs this option or --short-revisions.")
     private boolean allowsLong;
 
     /**
@@ -122,16 +122,18 @@ final class RevisionOptions {
 
     /**
      * Describes the choice that the user must still make if the old cluster may have served etcd clients, and its
-     * revisions can stay short. The etcd port leaves no other trace in the data than turning history on.
+     * revisions can stay short.
      */
     Optional<String> missingChoice(KvStateMachine old) {
         long lowest = Math.max(old.revision(), minimum == null ? 0 : minimum);
-        return keepsShort || allowsLong || !old.history().isEnabled() || lowest >= FIRST_SHORT_REVISION_MAX
+        return keepsShort
+                        || allowsLong
+                        || !old.history().mayHaveServedEtcdClients()
+                        || lowest >= FIRST_SHORT_REVISION_MAX
                 ? Optional.empty()
-                : Optional.of(
-                        "history is on, so this cluster may serve etcd clients. Add --short-revisions if one of them"
-                                + " prints only 14 digits of a revision, as APISIX does: its watches would miss changes."
-                                + " Otherwise, add --long-revisions");
+                : Optional.of("this cluster may have served etcd clients. Add --short-revisions if one of them"
+                        + " prints only 14 digits of a revision, as APISIX does: its watches would miss changes."
+                        + " Otherwise, add --long-revisions");
     }
 
     /** Throws {@link ParameterException} if there is a {@link #missingChoice}. */

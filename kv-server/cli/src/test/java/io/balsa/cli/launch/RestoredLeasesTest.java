@@ -2,6 +2,7 @@ package io.balsa.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.balsa.Main;
 import io.balsa.client.BalsaClient;
@@ -9,8 +10,12 @@ import io.balsa.client.CallOption;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.PreconditionFailedException;
+import io.balsa.kv.CommandVersions;
+import io.balsa.process.Ports;
+import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
 import io.balsa.testkit.ProcessCluster;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,8 +84,30 @@ final class RestoredLeasesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"restore", "recover"})
-    void clusterThatMayServeEtcdClientsNeedsAChoiceOfRevisions(String command) throws Exception {
+    void historyAloneNeedsNoChoiceOfRevisions(String command) throws Exception {
         node.balsa("history", "on");
+        node.balsa("put", "after", "the new command version");
+        loseCluster(command);
+
+        assertThat(convertNow(command, 0)).containsPattern("continue above \\d{16}\\.");
+    }
+
+    private void serveAnEtcdClient() throws Exception {
+        int port = Ports.free();
+        node.stop();
+        node.start(LocalNode.SOLE_VOTER, "--etcd-port=" + port);
+        await().until(() -> node.raftThread().status().membership().commandVersion() >= CommandVersions.ETCD_CLIENTS);
+        node.balsa("put", "after", "the new command version");
+        assertThat(new KvHttp()
+                        .post(URI.create("http://127.0.0.1:" + port), "/v3/kv/put", "{\"key\":\"YQ==\"}")
+                        .body())
+                .contains("revision");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"restore", "recover"})
+    void clusterThatHasServedEtcdClientsNeedsAChoiceOfRevisions(String command) throws Exception {
+        serveAnEtcdClient();
         loseCluster(command);
 
         assertThat(convertNow(command, 2)).contains("--short-revisions", "--long-revisions");
@@ -92,7 +119,7 @@ final class RestoredLeasesTest {
 
     @Test
     void serverStillStartsAfterARecoveryWithoutThatChoice() throws Exception {
-        node.balsa("history", "on");
+        serveAnEtcdClient();
         loseCluster("recover");
 
         assertThat(convertNow("recover", 2)).contains("--long-revisions");

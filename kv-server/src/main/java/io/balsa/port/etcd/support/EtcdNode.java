@@ -92,6 +92,7 @@ public final class EtcdNode {
      * the store cannot be put into that state.
      */
     public void whenReady(Call<?> call, Runnable next) {
+        setup.noteClient();
         if (setup.isReady()) {
             next.run();
             return;
@@ -193,6 +194,7 @@ public final class EtcdNode {
      * @param next receives the {@link ReadResult.Served#arrivalRevision}, unless the call has closed
      */
     public void awaitRevision(Call<?> call, LongConsumer next) {
+        setup.noteClient();
         Runnable retry = () -> call.after(RETRY_MILLIS, () -> awaitRevision(call, next));
         Runnable read = () -> barrier(call, result -> {
             if (!(result instanceof ReadResult.Served served)) {

@@ -1,5 +1,6 @@
 package io.balsa.port.etcd.support;
 
+import io.balsa.kv.CommandVersions;
 import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.codec.CommandCodec;
@@ -22,6 +23,9 @@ public final class StoreSetup {
 
     private final Node node;
     private final AtomicBoolean proposing = new AtomicBoolean();
+
+    private volatile boolean hasClients;
+    private volatile boolean areClientsRecorded;
 
     /** The newest revision that a write through this port has reported. A follower may not have applied it yet. */
     final AtomicLong writtenRevision = new AtomicLong();
@@ -50,6 +54,30 @@ public final class StoreSetup {
             });
         } else {
             keepCurrentRevisionWatchable();
+        }
+        recordClients();
+    }
+
+    /** Notes that the port serves a client, which a restore or recovery must know. */
+    void noteClient() {
+        if (!hasClients) {
+            hasClients = true;
+            recordClients();
+        }
+    }
+
+    private void recordClients() {
+        NodeStatus status = node.status();
+        if (hasClients
+                && !areClientsRecorded
+                && status.membership().commandVersion() >= CommandVersions.ETCD_CLIENTS
+                && status.membership().revision() <= status.log().commitIndex()
+                && status.leader() != null
+                && proposing.compareAndSet(false, true)) {
+            prepare(TIMEOUT_MILLIS, result -> {
+                areClientsRecorded = result instanceof WriteResult.Applied;
+                proposing.set(false);
+            });
         }
     }
 
