@@ -62,6 +62,11 @@ record ClusterCheck(Path store, String identityUuid, String stateUuid, int logTa
                 : null;
     }
 
+    /** Returns whether only the identity names its cluster, so that it may be the wrong file itself. */
+    boolean isIdentityOutvoted() {
+        return !logDiffersFrom(stateUuid) && (stateProblem() != null || (stateUuid.isEmpty() && logProblem() != null));
+    }
+
     private boolean logDiffersFrom(String uuid) {
         return logTag != 0 && !uuid.isEmpty() && logTag != EntryCodec.clusterTag(uuid);
     }

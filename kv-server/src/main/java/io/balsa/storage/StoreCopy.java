@@ -46,6 +46,11 @@ public final class StoreCopy {
         if (!isBeingRecovered || !DataDirectory.isSoleMember(path, membership)) {
             ClusterCheck check =
                     new ClusterCheck(path, DataDirectory.committedClusterUuid(path), membership.clusterUuid(), logTag);
+            if (check.isIdentityOutvoted()) {
+                notes.add("if " + path.resolve("identity")
+                        + " is the file from another cluster, move it elsewhere, and repeat the"
+                        + " dry run with the server's --id");
+            }
             log = addDamage(check.logProblem()) ? null : log;
             state = addDamage(check.stateProblem()) ? null : state;
         }

@@ -8,9 +8,8 @@ import java.util.stream.Stream;
  * A set of damaged directories. What may be expected of it follows from the files' bytes, without any of Balsa's code.
  *
  * @param intact the directories before the damage
- * @param hasForeignData whether a file of the log or the state is from another cluster
  */
-record Case(String name, Recording recording, List<Image> intact, List<Image> damaged, boolean hasForeignData) {
+record Case(String name, Recording recording, List<Image> intact, List<Image> damaged) {
     /** Returns whether a server has the last write in its state, or in a log that can be replayed. */
     boolean hasIntactCopy() {
         boolean canReplay = intact.equals(recording.crashed())
@@ -38,9 +37,6 @@ record Case(String name, Recording recording, List<Image> intact, List<Image> da
     Optional<String> exception() {
         if (isWipedEverywhere()) {
             return Optional.of("Every directory is gone");
-        }
-        if (hasForeignData) {
-            return Optional.of("Files from another cluster");
         }
         for (int i = 0; i <= intact.size() / 2; i++) {
             Image image = damaged.get(i);

@@ -42,6 +42,7 @@ final class DamagedDirectoryTest {
             "stopped n1 n2 n3: /log/ deleted",
             "stopped single: /log/tail deleted, /state/data.mdb older",
             "crashed single: /log/ another, /state/data.mdb another",
+            "crashed single: /identity another",
             "crashed single: /identity zeroed");
     private static final Path MANUAL = Path.of("../docs/concepts/guarantees.md");
     private static final Map<String, Integer> TALLY = new TreeMap<>();
@@ -113,10 +114,7 @@ final class DamagedDirectoryTest {
                     String name = (isCrashed ? "crashed " : "stopped ")
                             + victims
                             + damages.stream().map(Damage::toString).collect(Collectors.joining(", ", ": ", ""));
-                    boolean isForeign = isSingle
-                            && Stream.of(Image.LOG, Image.TAIL, Image.STATE)
-                                    .anyMatch(file -> cluster.isGenuine(file, damaged.get(0)));
-                    cases.add(new Case(name, recording, intact, damaged, isForeign));
+                    cases.add(new Case(name, recording, intact, damaged));
                 }
             }
         }

@@ -126,14 +126,8 @@ final class Trial implements AutoCloseable {
     }
 
     private boolean hasAllWrites(LocalNode node) {
-        String keys = until(() -> waitsForForeignMembers(node) ? Optional.of("") : read(node.url));
+        String keys = until(() -> read(node.url));
         return Stream.of(Recording.FIRST, Recording.SECOND, Recording.LAST).allMatch(keys::contains);
-    }
-
-    /** A single server that has accepted another cluster's files may have taken its member list from them. */
-    private boolean waitsForForeignMembers(LocalNode node) throws IOException, InterruptedException {
-        return given.hasForeignData()
-                && HTTP.read(URI.create(node.url), "/v1/cluster").body().contains("\"id\":\"n2\"");
     }
 
     private Outcome recover() throws Exception {
@@ -197,6 +191,12 @@ final class Trial implements AutoCloseable {
         String output = balsaRecover(arguments);
         if (output.contains("pass the server's --id")) {
             return dryRun(node, arguments + " --id " + node.id);
+        }
+        boolean suspectsIdentity = halts.getOrDefault(node.id, "").contains("the identity file was replaced");
+        if (suspectsIdentity
+                && output.contains("is the file from another cluster, move it elsewhere")
+                && node.data.resolve("identity").toFile().delete()) {
+            return dryRun(node, arguments);
         }
         return NEWEST.matcher(output)
                 .results()

@@ -28,8 +28,7 @@ class FullQuotaTest {
                                 assertThatThrownBy(() -> client.put("k", "v")).isInstanceOf(SpaceQuotaException.class));
 
                 assertThat(client.semaphore("pool", 1).acquire(WAIT)).isNotNull();
-                assertThat(client.readWriteLock("table").acquireRead(WAIT))
-                        .isNotNull();
+                assertThat(client.readWriteLock("table").acquireRead(WAIT)).isNotNull();
             }
         }
     }
