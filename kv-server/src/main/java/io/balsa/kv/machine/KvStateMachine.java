@@ -253,6 +253,9 @@ public final class KvStateMachine {
         if (commandVersion >= CommandVersions.HISTORY_OVERHEAD) {
             history.countOverhead();
         }
+        if (commandVersion >= CommandVersions.UNRECORDED_VALUES) {
+            history.enableVersion12Rules();
+        }
         ByteBuffer record = ByteBuffer.allocate(Long.BYTES + membership.remaining());
         record.putLong(index).put(membership.duplicate());
         records.put(Tables.MEMBERSHIP, record.array());
@@ -263,13 +266,7 @@ public final class KvStateMachine {
     /** Returns the last applied membership, or null if there is none. */
     public @Nullable RecordedMembership membership() {
         byte[] record = state.get(Tables.MEMBERSHIP);
-        return record == null
-                ? null
-                : new RecordedMembership(
-                        Tables.number(record, 0),
-                        ByteBuffer.wrap(record, Long.BYTES, record.length - Long.BYTES)
-                                .slice()
-                                .asReadOnlyBuffer());
+        return record == null ? null : StateRecords.membership(record);
     }
 
     /** An encoded membership and the index of its log entry. */

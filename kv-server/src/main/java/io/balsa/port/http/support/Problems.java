@@ -140,8 +140,8 @@ public final class Problems {
     static Problem discardsHistory(long limit) {
         return Problem.of(
                         Problem.TOO_LARGE,
-                        "this request deletes or replaces more than " + (limit >> 20) + " MiB, which would discard the"
-                                + " history of all keys; nothing was changed; split it into smaller requests, or first"
+                        "this request deletes or replaces more than " + (limit >> 20) + " MiB, which history cannot"
+                                + " record for one write; nothing was changed; split it into smaller requests, or first"
                                 + " discard the history with 'balsa history off'")
                 .with("limit", limit);
     }
@@ -164,7 +164,8 @@ public final class Problems {
         String detail = spaceAlarm.kind() == SpaceAlarm.Kind.QUOTA
                 ? "the stored data uses " + spaceAlarm.actual() + " bytes, and the quota is " + spaceAlarm.limit()
                 : "a server in the cluster has " + spaceAlarm.actual()
-                        + " bytes of free disk space, less than the required " + spaceAlarm.limit() + " bytes";
+                        + " bytes of free disk space or of --state-map-gb, less than the required " + spaceAlarm.limit()
+                        + " bytes";
         return Problem.of(SPACE_QUOTA, detail + reads)
                 .with("limit", spaceAlarm.limit())
                 .with("actual", spaceAlarm.actual());
