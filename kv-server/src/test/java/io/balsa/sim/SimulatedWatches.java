@@ -1,6 +1,7 @@
 package io.balsa.sim;
 
 import io.balsa.kv.ChangeListener;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.port.watch.CheckedWatcher;
@@ -13,6 +14,7 @@ import io.balsa.port.watch.Watcher;
 import io.balsa.port.watch.Watches;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,12 +183,25 @@ final class SimulatedWatches {
             simulation.count("watch position compacted");
             HistoryStatus history = Objects.requireNonNull(machine).history().status();
             SimulationFailure.require(
-                    hasDiverged() || !history.enabled() || watcher.position() < history.changesAfter(),
+                    hasDiverged()
+                            || !history.enabled()
+                            || watcher.position() < history.changesAfter()
+                            || mayNeedUnrecordedValue(history),
                     "HistoryIsKept",
                     "a watch at revision %d was lost despite %s",
                     watcher.position(),
                     history);
             unlessDiverged(() -> watcher.compacted(oldest));
+        }
+
+        /** Returns whether a large put is still to be replayed, whose value a small history may have left unrecorded. */
+        private boolean mayNeedUnrecordedValue(HistoryStatus history) {
+            return simulation.allows(Feature.UNRECORDED_VALUES)
+                    && history.bytesMax() < HistoryCommand.Enable.BYTES_DEFAULT
+                    && LongStream.range(watcher.position() + 1, simulation.committed.revision())
+                            .anyMatch(revision -> simulation.committed.keysAt(revision).values().stream()
+                                    .anyMatch(item -> item.modRevision() == revision
+                                            && item.value().remaining() >= 1 << 10));
         }
 
         @Override
