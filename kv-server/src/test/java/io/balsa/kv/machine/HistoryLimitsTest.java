@@ -197,6 +197,7 @@ class HistoryLimitsTest {
         assertThat(apply(new Command.DeleteRange(ALL, 100))).isEqualTo(new Outcome.Deleted(21, 20, null));
 
         assertThat(read(20, page(null))).isEqualTo(new QueryResult.NoHistory(21, Reason.COMPACTED, 21));
+        assertThat(machine.history().status().oldestRevision()).isEqualTo(21);
         assertThat(machine.history().status().bytes()).isLessThanOrEqualTo(History.ENTRY_BYTES_MAX);
         ring.publish(21);
         List<Boolean> known = new ArrayList<>();
