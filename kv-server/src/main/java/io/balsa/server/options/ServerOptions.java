@@ -188,8 +188,8 @@ public final class ServerOptions {
     @Option(
             names = "--state-map-gb",
             paramLabel = "GIB",
-            description = "Size of the memory map for the stored data, which is also the"
-                    + " maximum size of the data. Default: 256, or half a GiB on Windows")
+            description = "Size of the memory map for the stored data. The data and the history can use"
+                    + " half of it. Default: 256, or half a GiB on Windows")
     private @Nullable Integer stateMapGib;
 
     /** For {@code balsa-junit}: where maps take disk space, replaces their sizes so that all files fit in this size. */
