@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
@@ -37,6 +38,8 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** The refresh of beans by {@code spring-cloud-context} after an imported file has changed. */
@@ -300,6 +303,70 @@ class ConfigRefreshIT {
             assertThat(pay.getPrimary().getPort()).isZero();
             assertThat(details(instance)).doesNotContain("problems");
         }
+    }
+
+    @ConfigurationProperties("mail")
+    public static class Mail {
+        private volatile String from = "default";
+
+        public String getFrom() {
+            return from;
+        }
+
+        public void setFrom(String from) {
+            this.from = from;
+        }
+
+        @Async
+        public void send() {}
+    }
+
+    @EnableAsync
+    @EnableConfigurationProperties(Mail.class)
+    static class WithProxiedMail {}
+
+    @Test
+    void everyPushReachesAProxiedBeanAndAllOthers() throws Exception {
+        files.push("application.yml", "mail.from: first");
+        try (Instance instance =
+                files.start(List.of("election=" + files.prefix), Beans.class, WithProxiedMail.class, probe)) {
+            Mail mail = instance.context.getBean(Mail.class);
+            assertThat(AopUtils.isAopProxy(mail)).isTrue();
+            for (int port = 1; port <= 3; port++) {
+                pushPort(instance, port, "mail.from: sender" + port);
+                assertThat(mail.getFrom()).isEqualTo("sender" + port);
+            }
+            pushPort(instance, 4, "");
+            assertThat(mail.getFrom()).isEqualTo("default");
+        }
+    }
+
+    @Test
+    void everyPushReachesTheBeansAfterCreateBean() throws Exception {
+        try (Instance instance = start()) {
+            instance.context.getAutowireCapableBeanFactory().createBean(Mail.class);
+            for (int port = 1; port <= 3; port++) {
+                pushPort(instance, port, "");
+            }
+        }
+    }
+
+    @Test
+    void aProxiedBeanWhoseClassIsNeverRefreshableKeepsARemovedValue() throws Exception {
+        files.push("application.yml", "mail.from: first");
+        List<String> properties =
+                List.of("election=" + files.prefix, "spring.cloud.refresh.never-refreshable=" + Mail.class.getName());
+        try (Instance instance = files.start(properties, Beans.class, WithProxiedMail.class, probe)) {
+            pushPort(instance, 1, "");
+            assertThat(instance.context.getBean(Mail.class).getFrom()).isEqualTo("first");
+        }
+    }
+
+    private void pushPort(Instance instance, int port, String otherLines) throws InterruptedException {
+        files.push("application.yml", "db.port: " + port + "\n" + otherLines);
+        files.nextEvent();
+        assertThat(instance.context.getBean(Database.class).getPort()).isEqualTo(port);
+        assertThat(details(instance)).doesNotContain("problems");
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.balsa.spring.internal.config;
 
 import static java.util.Collections.disjoint;
+import static org.springframework.aop.framework.AopProxyUtils.getSingletonTarget;
 import static org.springframework.beans.BeanUtils.instantiateClass;
 import static org.springframework.boot.context.properties.bind.BindMethod.VALUE_OBJECT;
 import static org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form.UNIFORM;
@@ -38,7 +39,11 @@ record RemovedValues(ConfigurableApplicationContext context, ConfigurationProper
         keys.removeIf(context.getEnvironment()::containsProperty);
         var removed = keys.stream().map(Layers::root).distinct().toList();
         for (String name : rebinder.getBeanNames()) {
-            Object bean = context.getBean(name);
+            if (!context.containsBean(name)) {
+                continue; // The rebinder also lists the objects from createBean, which it uses itself for proxied
+                // beans.
+            }
+            Object bean = withoutProxies(context.getBean(name));
             var found = ConfigurationPropertiesBean.get(context, bean, name);
             boolean isExcluded =
                     !disjoint(rebinder.getNeverRefreshable(), List.of(name, getQualifiedName(bean.getClass())));
@@ -47,6 +52,11 @@ record RemovedValues(ConfigurableApplicationContext context, ConfigurationProper
                 removed.stream().filter(prefix::isAncestorOf).forEach(key -> reset(bean, name, key, prefix));
             }
         }
+    }
+
+    private static Object withoutProxies(Object bean) {
+        Object target = getSingletonTarget(bean);
+        return target == null ? bean : withoutProxies(target);
     }
 
     private void reset(Object bean, String name, ConfigurationPropertyName key, ConfigurationPropertyName prefix) {
