@@ -88,9 +88,7 @@ public final class ConsistentListing {
             // A count ignores the cursor.
             KeyCalls.Counted counted =
                     attempt > 1 && query.cursor() == null ? reads.await(KeyCalls.counted(query, linearizable)) : null;
-            entries.clear();
-            bytes = 0;
-            newestEntry = 0;
+            clear();
             Pass pages = pass(this::page, this::keep);
             if (pages.isOneRevision()) {
                 return new Listing(pages.newest(), entries.stream());
@@ -99,16 +97,40 @@ public final class ConsistentListing {
                 return new Listing(counted.revision(), entries.stream());
             }
             try {
-                return catchUp(pages);
+                return catchUp(pages, new ListingChanges(query.reverse()));
             } catch (NotAppliedException failure) {
                 if (!lacksChanges(failure)) {
                     throw failure;
                 }
                 if (attempt == ATTEMPTS_MAX) {
-                    throw tooBusy("the servers cannot report what has changed during the listing", failure);
+                    return readWithChanges();
                 }
             }
         }
+    }
+
+    /** Reads the changes after every page. That doubles the requests, but the buffer need only span two of them. */
+    private Listing readWithChanges() {
+        clear();
+        ListingChanges changes = new ListingChanges(query.reverse());
+        Pass[] last = {new Pass(Long.MAX_VALUE, Long.MAX_VALUE)};
+        try {
+            var unused = pass(this::page, page -> {
+                keep(page);
+                last[0] = readChanges(Math.min(last[0].oldest(), page.revision()), changes);
+            });
+            return catchUp(last[0], changes);
+        } catch (NotAppliedException failure) {
+            throw lacksChanges(failure)
+                    ? tooBusy("the servers cannot report what has changed during the listing", failure)
+                    : failure;
+        }
+    }
+
+    private void clear() {
+        entries.clear();
+        bytes = 0;
+        newestEntry = 0;
     }
 
     /** Every key that is not newer than the count existed then, so a deletion would leave too few of them. */
@@ -123,23 +145,25 @@ public final class ConsistentListing {
         return failure instanceof CompactedException || failure.code().equals("bad_request");
     }
 
-    private Listing catchUp(Pass pages) {
-        ListingChanges changes = new ListingChanges(query.reverse());
+    private Listing catchUp(Pass pages, ListingChanges changes) {
         Pass last = pages;
         for (int passes = 0; !last.isOneRevision(); passes++) {
             if (passes == PASSES_MAX) {
                 throw tooBusy("the keys change faster than they can be read", null);
             }
-            long since = last.oldest();
-            last = pass(
-                    cursor -> reads.await(
-                            KeyCalls.changes(query.withPageSize(PAGE_SIZE_MAX).from(cursor), since, linearizable)),
-                    page -> {
-                        page.items().forEach(item -> charge(bytes(item) - bytes(changes.put(item))));
-                        page.deleted().forEach(key -> charge(-bytes(changes.delete(key))));
-                    });
+            last = readChanges(last.oldest(), changes);
         }
         return new Listing(last.newest(), changes.applyTo(entries.iterator()));
+    }
+
+    private Pass readChanges(long since, ListingChanges changes) {
+        return pass(
+                cursor -> reads.await(
+                        KeyCalls.changes(query.withPageSize(PAGE_SIZE_MAX).from(cursor), since, linearizable)),
+                page -> {
+                    page.items().forEach(item -> charge(bytes(item) - bytes(changes.put(item))));
+                    page.deleted().forEach(key -> charge(-bytes(changes.delete(key))));
+                });
     }
 
     private Pass pass(Function<@Nullable String, KeyPage> fetch, Consumer<KeyPage> keep) {

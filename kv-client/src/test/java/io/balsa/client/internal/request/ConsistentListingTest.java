@@ -108,6 +108,26 @@ final class ConsistentListingTest {
     }
 
     @Test
+    void lastAttemptReadsTheChangesAfterEveryPage() {
+        List<Response> responses = new ArrayList<>();
+        for (int attempt = 1; attempt <= ConsistentListing.ATTEMPTS_MAX; attempt++) {
+            if (attempt > 1) {
+                responses.add(count(9, 4));
+            }
+            responses.addAll(List.of(page(5, "c", "z1"), page(6, ""), COMPACTED));
+        }
+        responses.addAll(List.of(page(10, "c", "a1", "b1"), page(12, "", "a11", "-d")));
+        responses.addAll(List.of(page(14, "d", "d13"), page(15, "", "-b", "d13")));
+        responses.addAll(List.of(page(13, "", "e1"), page(16, "c", "a16"), page(17, ""), page(18, "", "e17")));
+        respond(responses.toArray(Response[]::new));
+
+        assertThat(list(ListQuery.all())).isEqualTo("18: a16 d13 e17");
+        assertThat(requests().stream().filter(request -> request.matches(".*since=1.")))
+                .map(request -> request.replaceFirst(".*since=", ""))
+                .containsExactly("10", "12", "13", "13", "16");
+    }
+
+    @Test
     void keysThatChangeFasterThanTheyAreReadFailTheListing() {
         AtomicInteger revision = new AtomicInteger();
         server.script(
