@@ -1,9 +1,7 @@
 package io.balsa.cli.transfer;
 
 import io.balsa.base.arguments.Arguments;
-import io.balsa.cli.support.BackupArgument;
 import io.balsa.cli.support.Progress;
-import io.balsa.cli.support.StandardStreams;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.machine.StateRecords;
@@ -39,17 +37,22 @@ final class BackupExport {
         this.out = out;
     }
 
-    static ExportWriter.Summary run(
-            BackupArgument source, StandardStreams streams, String prefix, Progress progress, ExportWriter out)
+    /** Opens a backup, which the caller closes. */
+    interface Source {
+        BackupReader open() throws IOException;
+    }
+
+    /** Exports the backup that messages call {@code name}. */
+    static ExportWriter.Summary run(String name, Source source, String prefix, Progress progress, ExportWriter out)
             throws IOException {
         try (ExternalSort changes = new ExternalSort()) {
             BackupExport export = new BackupExport(prefix, changes, progress, out);
-            try (BackupReader backup = source.open(streams)) {
-                backup.replay(Arguments.file(source.name()), export::collect);
+            try (BackupReader backup = source.open()) {
+                backup.replay(Arguments.file(name), export::collect);
             } catch (UncheckedIOException unwritable) {
                 throw unwritable.getCause();
             } catch (IOException unusable) {
-                throw new IOException(source.name() + ": " + unusable.getMessage(), unusable);
+                throw new IOException(name + ": " + unusable.getMessage(), unusable);
             }
             changes.forEach(export::next);
             export.writeLatest();

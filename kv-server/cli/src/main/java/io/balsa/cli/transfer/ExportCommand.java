@@ -27,7 +27,8 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Export keys as JSON Lines, from a cluster or a backup file.",
             "The export is a snapshot of one revision. With history off, a large one is first read into a temporary"
-                    + " file in TMPDIR."
+                    + " file in TMPDIR. If the cluster is too busy for that, the keys are taken from a backup, which needs"
+                    + " the permission 'backup'."
         },
         footerHeading = "%nExample:%n",
         footer = {
@@ -101,14 +102,15 @@ public final class ExportCommand extends ClientCommand {
         return file;
     }
 
-    private ExportWriter.Summary export(BalsaClient client, OutputStream out) throws IOException {
+    private ExportWriter.Summary export(BalsaClient client, OutputStream out) throws IOException, InterruptedException {
         Progress progress = new Progress(err());
         Long requested = revision == null ? null : revision.view(client, err()).revision();
         ExportWriter writer = new ExportWriter(out, prefix, progress);
-        return backup == null
-                ? ClusterExport.run(client, prefix, requested, writer)
-                : BackupExport.run(
-                        new BackupArgument(backup), Objects.requireNonNull(streams), prefix, progress, writer);
+        if (backup == null) {
+            return ClusterExport.run(client, prefix, requested, progress, writer);
+        }
+        BackupArgument source = new BackupArgument(backup);
+        return BackupExport.run(source.name(), () -> source.open(streams), prefix, progress, writer);
     }
 
     private static String describe(ExportWriter.Summary summary) {

@@ -9,7 +9,9 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.Page;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
 import java.util.Iterator;
+import java.util.function.UnaryOperator;
 
 /**
  * Lists keys at one revision for a command, however many they are.
@@ -25,12 +27,29 @@ public record Listings(BalsaClient client, String alternatives) {
     }
 
     public <R> R all(ListQuery query, Reader<Listing, R> reader) throws IOException {
+        return read(query, buffer -> buffer, reader);
+    }
+
+    /** Counts the keys of a query. That takes far less space than listing them. */
+    public long count(ListQuery query) throws IOException {
+        return read(
+                query.withoutValues(),
+                CompressedKeys::new,
+                listing -> listing.entries().count());
+    }
+
+    static boolean exceedsLimit(NotAppliedException failure) {
+        return failure.code().startsWith("listing_");
+    }
+
+    private <R> R read(ListQuery query, UnaryOperator<Collection<KeyValue>> encoding, Reader<Listing, R> reader)
+            throws IOException {
         try (ListingBuffer buffer = new ListingBuffer()) {
-            return reader.read(client.listWithBuffer(query.withPageSize(PAGE_SIZE), buffer));
+            return reader.read(client.listWithBuffer(query.withPageSize(PAGE_SIZE), encoding.apply(buffer)));
         } catch (UncheckedIOException failure) {
             throw failure.getCause();
         } catch (NotAppliedException failure) {
-            throw failure.code().startsWith("listing_")
+            throw exceedsLimit(failure)
                     ? new NotAppliedException(failure.code(), failure.getMessage() + ": " + alternatives)
                     : failure;
         }
