@@ -45,7 +45,6 @@ public final class CountCommand extends ClientCommand {
         }
         return view != null
                 ? view.list(query).count()
-                : new Listings(client, "use --revision now, or 'balsa list --scan --keys-only'")
-                        .all(query, listing -> listing.entries().count());
+                : new Listings(client, "use --revision now, or 'balsa list --scan --keys-only'").count(query);
     }
 }
