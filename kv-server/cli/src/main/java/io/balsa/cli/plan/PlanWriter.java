@@ -1,6 +1,7 @@
 package io.balsa.cli.plan;
 
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.client.Attempt;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
@@ -13,6 +14,7 @@ import io.balsa.client.Txn;
 import io.balsa.client.TxnCondition;
 import io.balsa.client.TxnOperation;
 import io.balsa.client.TxnResult;
+import io.balsa.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies a plan. Every write is conditional on the revision that its key had when the plan was made. */
 public final class PlanWriter {
+    /** The error code for a transaction that exceeds a proxy's size limit. */
+    public static final String TOO_LARGE_FOR_PROXY = "http_413";
+
     private final BalsaClient client;
     private final String participle;
     private final WritePlan plan;
@@ -267,6 +272,17 @@ public final class PlanWriter {
             result = client.commit(txn, options);
         } catch (NotAppliedException failure) {
             throw failure.code().equals(LeaseCheck.LEASE_NOT_FOUND) ? conflict("the lease of a key ended") : failure;
+        } catch (UnknownOutcomeException failure) {
+            // A proxy rejects a request for its size before Balsa has all of it. That proves nothing about other tries.
+            if (failure.code().equals(TOO_LARGE_FOR_PROXY)
+                    && failure.attempts().stream().mapToInt(Attempt::tries).sum() == 1) {
+                throw new NotAppliedException(
+                        TOO_LARGE_FOR_PROXY,
+                        "a proxy rejected the transaction as too large (413); let it pass requests of 1.5 MiB"
+                                + " (client_max_body_size in nginx), or connect to the servers directly"
+                                + (hasWritten() ? "" : "; nothing was " + participle));
+            }
+            throw failure;
         }
         if (!result.succeeded()) {
             throw changed(guard == null ? changedKey(compared) : guard.changedKey(client));

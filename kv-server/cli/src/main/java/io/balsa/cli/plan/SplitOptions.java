@@ -28,4 +28,9 @@ public final class SplitOptions {
     public boolean allowsParts() {
         return nonAtomic;
     }
+
+    /** Returns the advice for a change that only {@code --non-atomic} can apply. */
+    public String adviseParts() {
+        return "use --non-atomic" + (files ? " instead of --files" : "") + " if clients may see a part of it";
+    }
 }

@@ -225,10 +225,13 @@ public final class ImportCommand extends ClientCommand {
         try {
             writer.apply();
         } catch (BalsaException failure) {
-            if (!writer.hasWritten()) {
+            if (writer.hasWritten()) {
+                report(failure.getMessage() + INCOMPLETE);
+            } else if (failure.code().equals(PlanWriter.TOO_LARGE_FOR_PROXY)) {
+                report(failure.getMessage() + "; for smaller requests, " + split.adviseParts());
+            } else {
                 throw failure;
             }
-            report(failure.getMessage() + INCOMPLETE);
             return ExitCodes.of(failure);
         }
         summarize(file, plan);

@@ -76,8 +76,7 @@ final class ImportPlan implements AutoCloseable {
         }
         if (hasTtl && (writes > 1 || split.holdsFiles())) {
             throw refusal(
-                    "this import cannot be atomic, because a transaction cannot give keys a TTL",
-                    "use --non-atomic if clients may see a part of it");
+                    "this import cannot be atomic, because a transaction cannot give keys a TTL", split.adviseParts());
         }
         if (!split.holdsFiles() && plan.transactions() > 1) {
             throw refusal(

@@ -7,7 +7,9 @@ import io.balsa.client.Held;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Txn;
+import io.balsa.testkit.HttpProxy;
 import io.balsa.testkit.LocalNode;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +71,28 @@ final class WholeImportTest {
     }
 
     @Test
+    void importBeyondAProxysSizeLimitIsNotAppliedAndNamesWhatWorks() throws Exception {
+        byte[] input = file(100, "v".repeat(100)).getBytes(StandardCharsets.UTF_8);
+        try (HttpProxy proxy = new HttpProxy((request, link) -> {
+            if (request.body().length() > 10_000) {
+                link.reject(413);
+            } else {
+                link.forward(server.port, request);
+            }
+        })) {
+            TransferServer.run(proxy.url(), input, List.of("import", "-"))
+                    .failed(4, "1.5 MiB", "nothing was imported", "--non-atomic");
+            TransferServer.run(proxy.url(), input, List.of("import", "-", "--files"))
+                    .failed(4, "--non-atomic instead of --files");
+            assertThat(server.contents()).isEmpty();
+
+            TransferServer.run(proxy.url(), input, List.of("import", "-", "--non-atomic"))
+                    .succeeded();
+            assertThat(server.contents()).hasSize(100);
+        }
+    }
+
+    @Test
     void fencedImportRejectsTheStepsThatCannotBeFenced() {
         long start = now();
         String dump = "{\"header\":{\"revision\":5},\"kvs\":[{\"key\":\"YQ==\",\"value\":\"YQ==\"}]}";
@@ -86,6 +110,7 @@ final class WholeImportTest {
         server.load(file(LARGE, "1"), "--dry-run").failed(4, "--non-atomic");
         String leased = file(2, "1").replace("}", ",\"lease\":7}");
         server.load(leased, "--leased=1h").failed(4, "TTL", "--non-atomic");
+        server.load(leased, "--leased=1h", "--files").failed(4, "TTL", "--non-atomic instead of --files");
         assertThat(now()).isEqualTo(start);
 
         server.load(file(LARGE, "1"), "--non-atomic").succeeded();
