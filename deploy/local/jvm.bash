@@ -27,8 +27,8 @@ use_utf8() {
 }
 
 # The JVM cannot handle non-ASCII text in an ASCII locale, as under cron. It also uses ASCII if any category names a locale that is
-# not installed, as ssh often forwards, for which `locale` prints a warning.
-CHARMAP=$(locale charmap 2>&1 || true)
+# not installed, as ssh often forwards, for which `locale` prints a warning. A minimal image has neither locales nor that program.
+CHARMAP=$(locale charmap 2>&1) || CHARMAP=ANSI_X3.4-1968
 [[ $CHARMAP != ANSI_X3.4-1968 && $CHARMAP != *$'\n'* ]] || use_utf8
 
 # die CODE MESSAGE: prints the message on stderr and exits with the code.

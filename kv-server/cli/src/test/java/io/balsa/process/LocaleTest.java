@@ -104,6 +104,16 @@ final class LocaleTest {
         assertThat(run.output()).contains("имя").doesNotContain("LC_ALL=");
     }
 
+    @Test
+    void launcherAcceptsNonAsciiArgumentsWithoutALocaleAndTheProgramLocale() throws Exception {
+        String launcher = Path.of("../deploy/local/jvm.bash").toAbsolutePath().toString();
+        ServerProcess.Run run = shell(
+                "",
+                "env -u LANG -u LC_CTYPE bash -c 'path=$PATH PATH=$PWD; source \"$0\" && PATH=$path && balsa help $1' '"
+                        + launcher + "' $name");
+        assertThat(run.output()).contains("имя").doesNotContain("LC_ALL=");
+    }
+
     /** It was another directory, of question marks. */
     @Test
     void serverRejectsADataDirectoryPathThatTheLocaleCannotEncode() throws Exception {
