@@ -3,7 +3,6 @@ package io.balsa.cli.support;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.RevisionView;
 import java.io.PrintWriter;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -47,7 +46,7 @@ public final class Revision {
             }
             ZonedDateTime time;
             try {
-                time = Times.parse(text, ZonedDateTime.now(ZoneId.systemDefault()));
+                time = Times.parse(text, ZonedDateTime.now(Times.localZone()));
             } catch (IllegalArgumentException ambiguous) {
                 throw new TypeConversionException(ambiguous.getMessage());
             }

@@ -20,8 +20,24 @@ public final class Times {
     private static final DateTimeFormatter PRINTED =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
     private static final Pattern WITH_OFFSET = Pattern.compile("(.*:[0-9.]+) ?(Z|[-+][0-9:]+)");
+    private static final Pattern POSIX_GMT = Pattern.compile("GMT([-+])(0?[0-9]|1[0-4])(?::([0-5][0-9]))?");
 
     private Times() {}
+
+    static ZoneId localZone() {
+        return localZone(System.getenv().getOrDefault("TZ", ""));
+    }
+
+    /** Returns the zone that {@code date} uses. In POSIX, {@code TZ=GMT-2} is ahead of UTC; Java reads it as behind. */
+    static ZoneId localZone(String variable) {
+        Matcher posix = POSIX_GMT.matcher(variable);
+        if (!posix.matches()) {
+            return ZoneId.systemDefault();
+        }
+        int sign = posix.group(1).equals("-") ? 1 : -1;
+        int minutes = posix.group(3) == null ? 0 : Integer.parseInt(posix.group(3));
+        return ZoneOffset.ofHoursMinutes(sign * Integer.parseInt(posix.group(2)), sign * minutes);
+    }
 
     /**
      * Parses {@code 2026-12-26T14:00} or {@code 14:00} (today), with an optional offset, or {@code 15m} (ago).
@@ -67,7 +83,7 @@ public final class Times {
 
     /** Formats a time in the local time zone, to the millisecond: a truncated time would select an earlier revision. */
     public static String format(Instant time) {
-        return format(time.atZone(ZoneId.systemDefault()));
+        return format(time.atZone(localZone()));
     }
 
     static String format(ZonedDateTime time) {

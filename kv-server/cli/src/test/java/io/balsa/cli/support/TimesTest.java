@@ -3,6 +3,7 @@ package io.balsa.cli.support;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -49,5 +50,11 @@ final class TimesTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Times.parse("2026-03-29T02:30", NOW))
                 .withMessageContaining("does not exist in Europe/Berlin");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GMT-2, +02:00", "GMT+03:30, -03:30", "GMT+0, Z"})
+    void zoneVariableHasThePosixSign(String variable, String offset) {
+        assertThat(Times.localZone(variable)).isEqualTo(ZoneOffset.of(offset));
     }
 }
