@@ -22,16 +22,27 @@ final class IgnoredFiles {
     static Predicate<Key> check(SourceDirectory source, boolean isChosen, Consumer<String> warn) throws IOException {
         Set<Key> ignored;
         try {
-            ignored = source.ignoredByGit();
+            ignored = source.ignoredByGit(false);
         } catch (IOException failure) {
             if (isChosen) {
                 warn.accept(
                         "cannot find out which files Git ignores, so no contents are shown: " + failure.getMessage());
                 return key -> true;
             }
+            try {
+                Set<Key> matching = source.ignoredByGit(true);
+                if (source.files().stream().map(KeyValue::key).noneMatch(matching::contains)) {
+                    warn.accept(
+                            "no file matches an ignore rule, so the push continues, although " + failure.getMessage());
+                    return matching::contains;
+                }
+            } catch (IOException alsoFailed) {
+                failure.addSuppressed(alsoFailed);
+            }
             throw new IOException(
                     "cannot find out which files Git ignores: " + failure.getMessage()
-                            + "; install Git or repair the repository, or use --include-ignored to push every file",
+                            + "; add another user's repository to Git's safe.directory if you trust it, install Git or"
+                            + " repair the repository; or use --include-ignored to push every file, even a secret",
                     failure);
         }
         List<Key> pushed = source.files().stream()
