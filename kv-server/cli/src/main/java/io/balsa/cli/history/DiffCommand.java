@@ -72,6 +72,9 @@ public final class DiffCommand extends ClientCommand {
             printer.print(next);
             count++;
         }
+        if (count > 0) {
+            values.explain(printer, this::report);
+        }
         if (!options.json()) {
             out().println(Values.count(count, "key") + " changed from revision " + describe(client, first) + " to "
                     + describe(client, second));

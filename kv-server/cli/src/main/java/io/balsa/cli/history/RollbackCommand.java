@@ -212,6 +212,9 @@ public final class RollbackCommand extends ClientCommand {
                 }
             }
         }
+        if (plan.writes() + skipped > 0) {
+            review.values().explain(printer, this::report);
+        }
         return true;
     }
 

@@ -30,6 +30,10 @@ public final class PlanOptions {
         return values.printer(out, json, !yes && streams.isTerminal());
     }
 
+    public ValueOptions values() {
+        return values;
+    }
+
     public boolean isConfirmedInAdvance() {
         return yes;
     }

@@ -218,6 +218,9 @@ final class HistoryCommandsTest {
                 assertThat(ok(format))
                         .contains("quiet/created", "quiet/deleted")
                         .doesNotContain("secret");
+                assertThat(server.run(format).err()).containsOnlyOnce("use --values");
+                assertThat(server.run(format + " --keys-only").err()).isEmpty();
+                assertThat(server.run(format + " --values").err()).isEmpty();
                 assertThat(ok(format + " --values")).contains("secret");
                 assertThat(server.answer(format, () -> {}, "\n").out()).contains("secret");
                 assertThat(server.answer(format + " --keys-only", () -> {}, "\n")
