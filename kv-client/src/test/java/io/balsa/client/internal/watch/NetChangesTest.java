@@ -182,7 +182,7 @@ final class NetChangesTest {
 
         assertThat(client(server).watch(ALL.from(99), plain).failed().get())
                 .hasMessageContaining("has not reached revision 99")
-                .extracting(failure -> ((NotAppliedException) failure).code())
+                .extracting(NotAppliedException::code)
                 .isEqualTo("changes_missed");
     }
 
