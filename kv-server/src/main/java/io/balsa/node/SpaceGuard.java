@@ -61,7 +61,8 @@ public final class SpaceGuard extends DelegatingNode {
     }
 
     private boolean admits(ByteBuffer command) {
-        if (spaceStatus.spaceAlarm() == null) {
+        SpaceAlarm alarm = spaceStatus.spaceAlarm();
+        if (alarm == null) {
             if (leasesAtAlarm != UNSET) {
                 leasesAtAlarm = UNSET;
             }
@@ -76,7 +77,7 @@ public final class SpaceGuard extends DelegatingNode {
         try {
             Command decoded = CommandCodec.decode(command);
             return !decoded.mayGrowState()
-                    || (acquiresLock(decoded) && hasReserve(now.state().leases()));
+                    || (acquiresLock(decoded, alarm) && hasReserve(now.state().leases()));
         } catch (MalformedCommandException malformed) {
             return true; // A malformed command changes nothing.
         }
@@ -109,9 +110,11 @@ public final class SpaceGuard extends DelegatingNode {
         }
     }
 
-    private static boolean acquiresLock(Command command) {
+    /** A permit counts only under the quota. It is a put, which would end the cap on history that a full disk needs. */
+    private static boolean acquiresLock(Command command, SpaceAlarm alarm) {
         Command unwrapped = command.unwrapped();
-        return unwrapped instanceof LeaseCommand.Acquire || (unwrapped instanceof Command.Txn txn && takesPermit(txn));
+        return unwrapped instanceof LeaseCommand.Acquire
+                || (alarm.kind() == SpaceAlarm.Kind.QUOTA && unwrapped instanceof Command.Txn txn && takesPermit(txn));
     }
 
     /** Returns whether a transaction takes a permit or a read lock (ADR 52): it tests a lock, and adds one small key with a new lease. */

@@ -95,6 +95,24 @@ final class SpaceContractTest {
     }
 
     @Test
+    void permitIsGrantedAboveTheQuotaButNotOnAFullDisk() {
+        String permit = """
+                {"if":[{"lock":"pool","fence":0}],"then":[{"append":{"prefix":"pool/","value":"small","ttl":"1h"}}]}""";
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
+        assertThat(commit(permit)).isEqualTo(200);
+        assertThat(commit(permit.replace(",\"ttl\":\"1h\"", ""))).isEqualTo(507);
+        assertThat(commit(permit.replace("{\"lock\":\"pool\",\"fence\":0}", "")))
+                .isEqualTo(507);
+        assertThat(commit(permit.replace("small", "x".repeat(100_000)))).isEqualTo(507);
+        server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.DISK, 64, 3);
+        assertThat(commit(permit)).isEqualTo(507);
+    }
+
+    private int commit(String transaction) {
+        return server.send("POST", "/v1/txn", TestServer.utf8(transaction)).status();
+    }
+
+    @Test
     void lockWithAValueIsGrantedOverTheStorageQuotaOnlyUpToALeaseCountLimit() {
         byte[] lock = TestServer.utf8("{\"ttl\":\"1h\",\"value\":\"10.0.0.7:80\"}");
         server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
