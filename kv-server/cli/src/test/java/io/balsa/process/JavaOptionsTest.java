@@ -105,6 +105,13 @@ final class JavaOptionsTest {
     }
 
     @Test
+    void commandGetsTheLimitsThatASmallAddressSpaceNeeds() throws Exception {
+        String limits = "-XX:CompressedClassSpaceSize=64m -XX:ReservedCodeCacheSize=32m -Xmx64m";
+        Run run = bash(Map.of("JAVA_TOOL_OPTIONS", limits), "bash bin/balsa get java.version");
+        assertThat(run.err()).contains(limits);
+    }
+
+    @Test
     void serverGetsItsAgents() throws Exception {
         Run run = bash(Map.of("JAVA_TOOL_OPTIONS", "-javaagent:absent.jar"), "bash bin/balsa server java.version");
         assertThat(run.exit()).isNotZero();
