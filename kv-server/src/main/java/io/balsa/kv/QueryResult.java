@@ -201,5 +201,5 @@ public sealed interface QueryResult {
     /** The result of {@link Query.EarlierAttempt}. */
     record EarlierAttempt(long revision, IdempotencyLookup lookup) implements QueryResult {}
 
-    record DiscardsHistory(long revision, boolean discards) implements QueryResult {}
+    record DiscardsHistory(long revision, boolean discards, long limit) implements QueryResult {}
 }

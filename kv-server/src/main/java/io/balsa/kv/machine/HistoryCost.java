@@ -9,13 +9,11 @@ import java.util.List;
 
 /**
  * Measures the changes that history would record for a range delete or a transaction, as an upper bound. A write that
- * exceeds {@link #BYTES_MAX} cannot be undone.
+ * exceeds the {@link #limit} cannot be undone.
  */
 public final class HistoryCost {
-    public static final long BYTES_MAX = History.ENTRY_BYTES_MAX;
-
     /**
-     * A transaction with this many single keys stays within the limit, because neither a stored value nor a whole request
+     * A transaction with this many single keys stays within the highest limit, because neither a stored value nor a whole request
      * exceeds 1.5 MiB.
      */
     private static final int SAFE_KEYS = 9;
@@ -24,11 +22,25 @@ public final class HistoryCost {
     private static final int NEW_RECORD_BYTES = Tables.KEY_METADATA_BYTES + 20;
 
     private final State state;
+    private final long limit;
     private long bytes;
     private int rangeKeys;
 
-    private HistoryCost(State state) {
+    private HistoryCost(State state, long limit) {
         this.state = state;
+        this.limit = limit;
+    }
+
+    /** Returns the bytes that one write may record in a history with this size limit, which it must not fill alone. */
+    public static long limit(long historyBytesMax) {
+        return Math.min(History.ENTRY_BYTES_MAX, historyBytesMax / 2);
+    }
+
+    /** Describes a {@link #limit} for a message. */
+    public static String describe(long limit) {
+        return limit == History.ENTRY_BYTES_MAX
+                ? (limit >> 20) + " MiB"
+                : (limit >> 10) + " KiB (half of history's size limit)";
     }
 
     /** Returns whether a command of the HTTP API can exceed the limit in any state. */
@@ -55,19 +67,19 @@ public final class HistoryCost {
     }
 
     /** Returns whether the command, or either branch of a transaction, exceeds the limit. Reads no more than that limit. */
-    static boolean exceedsLimit(State state, Command command) {
+    static boolean exceedsLimit(State state, Command command, long limit) {
         if (command instanceof Command.Txn txn) {
-            return exceedsLimit(state, txn.then()) || exceedsLimit(state, txn.otherwise());
+            return exceedsLimit(state, txn.then(), limit) || exceedsLimit(state, txn.otherwise(), limit);
         }
         return command instanceof Command.DeleteRange delete
-                && exceedsLimit(state, List.of(new TxnOperation.DeleteRange(delete.range(), false)));
+                && exceedsLimit(state, List.of(new TxnOperation.DeleteRange(delete.range(), false)), limit);
     }
 
-    private static boolean exceedsLimit(State state, List<TxnOperation> branch) {
+    private static boolean exceedsLimit(State state, List<TxnOperation> branch, long limit) {
         if (!mayExceedLimit(branch)) {
             return false;
         }
-        HistoryCost cost = new HistoryCost(state);
+        HistoryCost cost = new HistoryCost(state, limit);
         for (TxnOperation operation : branch) {
             if (operation instanceof TxnOperation.DeleteRange delete) {
                 cost.addRange(delete.range());
@@ -80,7 +92,7 @@ public final class HistoryCost {
                 cost.bytes +=
                         operation instanceof TxnOperation.Put put ? put.value().remaining() : 0;
             }
-            if (cost.bytes > BYTES_MAX) {
+            if (cost.bytes > limit) {
                 return true;
             }
         }
@@ -98,7 +110,7 @@ public final class HistoryCost {
         byte[] from = Tables.keysFrom(range.start());
         Queries.scan(state, from, Tables.keysTo(range.end()), false, Integer.MAX_VALUE, (recordKey, record) -> {
             add(recordKey, record);
-            return bytes <= BYTES_MAX && ++rangeKeys < Command.DeleteRange.KEYS_MAX;
+            return bytes <= limit && ++rangeKeys < Command.DeleteRange.KEYS_MAX;
         });
     }
 

@@ -258,6 +258,10 @@ final class HistoryQueries {
         return false;
     }
 
+    long bytesMax() {
+        return history.status().bytesMax();
+    }
+
     boolean isEnabled() {
         return history.isEnabled();
     }

@@ -255,8 +255,9 @@ final class Queries implements Query.Handler<QueryResult> {
 
     @Override
     public QueryResult onDiscardsHistory(Query.DiscardsHistory query) {
-        boolean discards = history.isEnabled() && HistoryCost.exceedsLimit(state, query.command());
-        return new QueryResult.DiscardsHistory(revision.last(), discards);
+        long limit = HistoryCost.limit(history.bytesMax());
+        boolean discards = history.isEnabled() && HistoryCost.exceedsLimit(state, query.command(), limit);
+        return new QueryResult.DiscardsHistory(revision.last(), discards, limit);
     }
 
     /** Like {@link State#scanHeads}, but treats a range whose end is not after its start as empty. */

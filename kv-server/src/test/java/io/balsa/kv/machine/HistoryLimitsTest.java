@@ -288,6 +288,19 @@ class HistoryLimitsTest {
     }
 
     @Test
+    void deleteThatASmallHistoryCannotRecordIsReported() {
+        fillLease();
+        Query tenKeys =
+                new Query.DiscardsHistory(new Command.DeleteRange(KeyRange.ofPrefix(new byte[] {'k', '1'}), 100));
+        long revision = machine.revision();
+        assertThat(machine.query(tenKeys)).isEqualTo(new QueryResult.DiscardsHistory(revision, false, 16 << 20));
+
+        apply(new HistoryCommand.Enable(16 << 20, 0));
+
+        assertThat(machine.query(tenKeys)).isEqualTo(new QueryResult.DiscardsHistory(revision, true, 8 << 20));
+    }
+
+    @Test
     void etcdClientsAreAssumedBeforeCommandVersion12AndRecordedAfterwards() {
         apply(new HistoryCommand.AdvanceForEtcd());
         assertThat(state.get(Tables.ETCD_CLIENTS)).isNull();

@@ -35,27 +35,31 @@ record DeletePreview(BalsaClient client, PrintWriter out, PrintWriter err, boole
                     + ADVICE);
             return ExitCodes.NOT_APPLIED;
         }
-        if (count > 1 && !nonAtomic && discardsHistory(query)) {
+        long limit = count > 1 && !nonAtomic ? exceededHistoryLimit(query) : 0;
+        if (limit > 0) {
             err.println("balsa: the delete would be rejected: the keys have more than the "
-                    + (HistoryCost.BYTES_MAX >> 20) + " MiB that history records for one request" + ADVICE);
+                    + HistoryCost.describe(limit) + " that history records for one request" + ADVICE);
             return ExitCodes.NOT_APPLIED;
         }
         printTotal(count);
         return ExitCodes.OK;
     }
 
-    private boolean discardsHistory(ListQuery query) {
-        if (!client.history().status().enabled()) {
-            return false;
+    /** Returns history's limit for one write if the keys exceed it, and otherwise 0. */
+    private long exceededHistoryLimit(ListQuery query) {
+        var history = client.history().status();
+        if (!history.enabled()) {
+            return 0;
         }
+        long limit = HistoryCost.limit(history.maxBytes());
         long bytes = 0;
         Iterator<KeyValue> entries = client.history().pin().list(query).iterator();
-        while (bytes <= HistoryCost.BYTES_MAX && entries.hasNext()) {
+        while (bytes <= limit && entries.hasNext()) {
             KeyValue entry = entries.next();
             bytes += HistoryCost.ofDelete(
                     entry.key().bytes().length, entry.value().remaining(), entry.lease() != 0);
         }
-        return bytes > HistoryCost.BYTES_MAX;
+        return bytes > limit ? limit : 0;
     }
 
     int key(Key key, @Nullable Long expectedRevision) throws IOException {

@@ -107,8 +107,8 @@ public final class NodeGateway {
                     reply.accept(new WriteResult.Applied(
                             new Outcome.Denied(denied.revision(), denied.authenticated()), 0, served.term()));
                 case ReadResult.Served served
-                when ((QueryResult.DiscardsHistory) served.result()).discards() ->
-                    reject.accept(Problems.discardsHistory(HistoryCost.BYTES_MAX));
+                when served.result() instanceof QueryResult.DiscardsHistory check && check.discards() ->
+                    reject.accept(Problems.discardsHistory(check.limit()));
                 case ReadResult.Served _ -> target.write(request, reply);
             }
         }));

@@ -3,6 +3,7 @@ package io.balsa.port.http.support;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.Outcome;
+import io.balsa.kv.machine.HistoryCost;
 import io.balsa.node.Refusal;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.node.Uncertainty;
@@ -140,7 +141,8 @@ public final class Problems {
     static Problem discardsHistory(long limit) {
         return Problem.of(
                         Problem.TOO_LARGE,
-                        "this request deletes or replaces more than " + (limit >> 20) + " MiB, which history cannot"
+                        "this request deletes or replaces more than " + HistoryCost.describe(limit)
+                                + ", which history cannot"
                                 + " record for one write; nothing was changed; split it into smaller requests, or first"
                                 + " discard the history with 'balsa history off'")
                 .with("limit", limit);
