@@ -71,7 +71,7 @@ public final class HandshakeFailure extends IOException {
                 return reason((SSLException) cause);
             }
         }
-        return "the peer closed the connection during the TLS handshake, as it does if it uses plain text";
+        return "the peer closed the connection during the TLS handshake; it may be stopping, or use plain text";
     }
 
     private static String reason(SSLException failure) {

@@ -284,7 +284,8 @@ public final class OperatorToken {
                 case REVOKED -> {
                     unusable = token;
                     warn("--operator-token is ignored: token " + Tokens.id(token)
-                            + " was revoked. Write a new token to " + file + " on all servers");
+                            + " was revoked, and any token that replaced it stays valid. Write a new token to " + file
+                            + " on all servers");
                 }
                 default -> {}
             }

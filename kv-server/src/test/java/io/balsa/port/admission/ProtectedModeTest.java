@@ -6,7 +6,6 @@ import io.balsa.client.internal.support.OneLine;
 import io.balsa.port.admission.ProtectedMode.Clients;
 import io.balsa.port.admission.ProtectedMode.Rejection;
 import java.util.List;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,8 +13,6 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProtectedModeTest {
-    private static final Predicate<CharSequence> DIRECT = _ -> false;
-
     private boolean authenticates;
     private boolean isReady = true;
     private final ProtectedMode mode = new ProtectedMode(
@@ -35,7 +32,7 @@ final class ProtectedModeTest {
                 "proxy.example."
             })
     void localClientIsServedByAnAddressOrAKnownName(String host) {
-        assertThat(mode.check(true, host, DIRECT)).isNull();
+        assertThat(mode.check(true, host, _ -> false)).isNull();
     }
 
     @ParameterizedTest
@@ -50,18 +47,18 @@ final class ProtectedModeTest {
                 "1a"
             })
     void otherNameIsRejectedUntilAuthenticationIsOn(String host) {
-        assertThat(mode.check(true, host, DIRECT)).isEqualTo(Rejection.FOREIGN_HOST);
+        assertThat(mode.check(true, host, _ -> false)).isEqualTo(Rejection.FOREIGN_HOST);
         assertThat(Rejection.FOREIGN_HOST.message(host)).contains(host, "--allowed-hosts");
         authenticates = true;
-        assertThat(mode.check(true, host, DIRECT)).isNull();
+        assertThat(mode.check(true, host, _ -> false)).isNull();
     }
 
     @Test
     void remoteClientIsRejectedWithBothRemediesUntilAuthenticationIsOn() {
-        assertThat(mode.check(false, null, DIRECT)).isEqualTo(Rejection.REMOTE_CLIENT);
+        assertThat(mode.check(false, null, _ -> false)).isEqualTo(Rejection.REMOTE_CLIENT);
         assertThat(Rejection.REMOTE_CLIENT.message(null)).contains("--auth ", "--allow-unauthenticated");
         authenticates = true;
-        assertThat(mode.check(false, null, DIRECT)).isNull();
+        assertThat(mode.check(false, null, _ -> false)).isNull();
     }
 
     @ParameterizedTest
@@ -74,9 +71,9 @@ final class ProtectedModeTest {
     @Test
     void rejectionIsTransientWhileTheServerMayNotKnowThatAuthenticationIsOn() {
         isReady = false;
-        assertThat(mode.check(false, null, DIRECT)).isEqualTo(Rejection.NOT_READY);
-        assertThat(mode.check(true, "site.example", DIRECT)).isEqualTo(Rejection.NOT_READY);
-        assertThat(mode.check(true, "localhost", DIRECT)).isNull();
+        assertThat(mode.check(false, null, _ -> false)).isEqualTo(Rejection.NOT_READY);
+        assertThat(mode.check(true, "site.example", _ -> false)).isEqualTo(Rejection.NOT_READY);
+        assertThat(mode.check(true, "localhost", _ -> false)).isNull();
     }
 
     @Test
@@ -85,6 +82,6 @@ final class ProtectedModeTest {
             authenticates = true;
             return true;
         });
-        assertThat(catchingUp.check(false, null, DIRECT)).isNull();
+        assertThat(catchingUp.check(false, null, _ -> false)).isNull();
     }
 }
