@@ -96,11 +96,12 @@ final class SpaceContractTest {
 
     @Test
     void permitIsGrantedAboveTheQuotaButNotOnAFullDisk() {
+        server.put("/v1/kv/space/a", "1"); // A write without an alarm restores the reserve.
         String permit = """
-                {"if":[{"lock":"pool","fence":0}],"then":[{"append":{"prefix":"pool/","value":"small","ttl":"1h"}}]}""";
+                {"if":[{"lock":"pool","fence":0}],"then":[{"append":{"prefix":"pool/","value":"small","grant":"1h"}}]}""";
         server.spaceAlarm = new SpaceAlarm(SpaceAlarm.Kind.QUOTA, 1_000, 1_024);
         assertThat(commit(permit)).isEqualTo(200);
-        assertThat(commit(permit.replace(",\"ttl\":\"1h\"", ""))).isEqualTo(507);
+        assertThat(commit(permit.replace("grant", "ttl"))).isEqualTo(507);
         assertThat(commit(permit.replace("{\"lock\":\"pool\",\"fence\":0}", "")))
                 .isEqualTo(507);
         assertThat(commit(permit.replace("small", "x".repeat(100_000)))).isEqualTo(507);
