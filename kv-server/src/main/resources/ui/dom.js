@@ -53,6 +53,15 @@ export function text(element, value) {
 }
 
 /**
+ * Scrolls as little as necessary to show an element, such as the outcome of a write.
+ *
+ * @param {Element} element
+ */
+export function reveal(element) {
+  element.scrollIntoView({ block: 'nearest' });
+}
+
+/**
  * @template T
  * @typedef {{ node: Element, update: (item: T) => void }} Row
  */

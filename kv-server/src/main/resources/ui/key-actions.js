@@ -3,24 +3,20 @@
 import { ConfirmButton } from './confirm-button.js';
 import { el, fill, text } from './dom.js';
 import { whyNotEdited } from './value.js';
-import { revisionOf } from './writing.js';
 
 /** @typedef {import('./writing.js').Seen} Seen */
 
 export class KeyActions {
   /** @type {Seen} */
   #item;
-  /** @type {{ seen: KeyValue | undefined, button: ConfirmButton } | null} the open confirmation */
-  #question = null;
+  #isAsking = false;
   #isDeleting = false;
-  #bar = el('div', { class: 'actions' });
   #editButton = el('button', { type: 'button', class: 'main', 'data-key': 'e' });
   #deleteButton = el('button', { type: 'button', onclick: () => this.#ask() }, 'Delete');
   #reason = el('span', { class: 'note' });
-  #warning = el('p', { class: 'notice', role: 'alert', hidden: true }, el('strong', {}, 'This key changed after you selected Delete. '), 'Confirming deletes it, even if it changes again.');
   #remove;
 
-  node = el('div', {}, this.#bar, this.#warning);
+  node = el('div', { class: 'actions' });
 
   /**
    * @param {(item: Seen) => void} edit
@@ -40,39 +36,30 @@ export class KeyActions {
     text(this.#reason, reason ?? '');
     this.#editButton.hidden = Boolean(reason);
     this.#deleteButton.hidden = item === null;
-    const question = this.#question;
-    if (!question || this.#isDeleting) {
-      return;
-    }
-    if (item === null) {
+    if (item === null && this.#isAsking && !this.#isDeleting) {
       this.#offer();
-    } else if (question.seen && revisionOf(item) !== question.seen.modRevision) {
-      // A key that changes often could never be deleted on the condition of a revision.
-      question.seen = undefined;
-      question.button.ask();
-      this.#warning.hidden = false;
     }
   }
 
   #offer() {
-    this.#question = null;
-    this.#warning.hidden = true;
-    fill(this.#bar, this.#editButton, this.#deleteButton, this.#reason);
+    this.#isAsking = false;
+    fill(this.node, this.#editButton, this.#deleteButton, this.#reason);
   }
 
   #ask() {
+    const seen = this.#item ?? undefined; // The user has decided about this version, not about one that appears later.
     const cancel = el('button', { type: 'button', onclick: () => {
       this.#offer();
       this.#deleteButton.focus();
     } }, 'Cancel');
     const button = new ConfirmButton('danger', 'Confirm delete', async () => {
       this.#isDeleting = cancel.disabled = true;
-      await this.#remove(this.#question?.seen);
+      await this.#remove(seen);
       this.#isDeleting = false;
       this.#offer();
     });
-    this.#question = { seen: this.#item ?? undefined, button };
-    fill(this.#bar, button.node, cancel);
+    this.#isAsking = true;
+    fill(this.node, button.node, cancel);
     button.ask();
     button.node.focus();
   }

@@ -1,7 +1,7 @@
 /** The detail pane of one key: its value, metadata and actions. */
 
 import { Refused } from './api.js';
-import { el, fill } from './dom.js';
+import { el, fill, reveal } from './dom.js';
 import { bytes, keyName, number } from './format.js';
 import { KeyActions } from './key-actions.js';
 import { keyEditor } from './key-editor.js';
@@ -127,6 +127,7 @@ export class KeyDetail {
       this.#acknowledge('Deleted.');
     } else {
       fill(this.#outcome, el('p', { class: 'notice', role: 'alert' }, ...describe(result, 'key', 'deleted')));
+      reveal(this.#outcome);
     }
     await this.#reload();
   }

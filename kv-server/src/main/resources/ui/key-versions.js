@@ -1,6 +1,6 @@
 /** The versions of one key, loaded page by page. */
 
-import { el, fill, rows } from './dom.js';
+import { el, fill, reveal, rows } from './dom.js';
 import { number } from './format.js';
 import { versionRow } from './version-row.js';
 
@@ -124,6 +124,7 @@ export class KeyVersions {
   #finished(message) {
     fill(this.#outcome, message);
     this.#heading.focus();
+    reveal(this.#outcome);
     this.#loadedAt = null;
     this.#live.poll();
   }
