@@ -6,6 +6,23 @@ import { isWellFormed, token } from './token.js';
 const BASE = new URL('../', document.baseURI);
 const SILENCE_MILLIS_MAX = 15_000;
 
+/** @type {string | null} the UUID of the cluster for which the view was built, `none`, or null if a proxy drops the header */
+let expectedCluster = null;
+
+/**
+ * Binds all further writes and reads of replicated data to one cluster. Revisions and leases mean nothing in any other.
+ *
+ * @param {string | null} cluster
+ */
+export function expectCluster(cluster) {
+  expectedCluster = cluster;
+}
+
+/** @returns {Record<string, string>} */
+function clusterHeader() {
+  return expectedCluster === null ? {} : { 'Raft-Cluster': expectedCluster };
+}
+
 /** An error response from the server, or from a proxy. */
 export class Refused extends Error {
   /**
@@ -13,7 +30,8 @@ export class Refused extends Error {
    * @param {Partial<ProblemBody> & { modRevision?: number }} body
    */
   constructor(status, body) {
-    super(body.detail ?? `the server returned status ${status}`);
+    const isReplaced = body.code === 'wrong_cluster' && !body.retryable;
+    super(isReplaced ? 'this server now belongs to another cluster' : body.detail ?? `the server returned status ${status}`);
     this.status = status;
     this.code = body.code ?? 'unknown';
     /**
@@ -73,10 +91,24 @@ export async function send(path, parameters, request) {
  * @template T
  * @param {string} path
  * @param {Parameters} [parameters]
+ * @param {Record<string, string>} [headers]
  * @returns {Promise<T>}
  */
-export async function get(path, parameters = {}) {
-  return bodyOf(await send(path, parameters, { signal: AbortSignal.timeout(SILENCE_MILLIS_MAX) }));
+export async function get(path, parameters = {}, headers = {}) {
+  return bodyOf(await send(path, parameters, { headers, signal: AbortSignal.timeout(SILENCE_MILLIS_MAX) }));
+}
+
+/**
+ * Reads replicated data, only from the cluster that a write would name.
+ *
+ * @template T
+ * @param {string} path
+ * @param {Parameters} [parameters]
+ * @returns {Promise<T>}
+ */
+export function getData(path, parameters = {}) {
+  // A view that was built before its server knew a cluster cannot write, and is rebuilt as soon as the server knows one.
+  return get(path, parameters, expectedCluster === 'none' ? {} : clusterHeader());
 }
 
 /** @typedef {{ access: Access, cluster: string | null }} Session the user's permissions, and the UUID of the cluster */
@@ -115,6 +147,6 @@ export async function write(method, parameters, headers, body) {
   // Sends a POST with the real method as a parameter, because a proxy may retry a PUT or DELETE. Another site cannot send this
   // content type without a CORS preflight, so the server accepts the request as same-origin even if a proxy changes the Host
   // header.
-  const request = { method: 'POST', headers: { ...headers, 'Idempotency-Key': id, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
+  const request = { method: 'POST', headers: { ...headers, ...clusterHeader(), 'Idempotency-Key': id, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
   return bodyOf(await send('v1/kv', { ...parameters, forward: true, method }, request));
 }

@@ -71,7 +71,7 @@ export class KeyDetail {
       return now?.modRevision ?? 0;
     } catch (failure) {
       // A forbidden or invalid key concerns only this pane. It then shows no data, so the rest of the view is still current.
-      const isRejected = !this.#editor && failure instanceof Refused && failure.status < 500 && failure.status !== 429;
+      const isRejected = !this.#editor && failure instanceof Refused && failure.status < 500 && ![421, 429].includes(failure.status);
       if (isRejected || (!this.#editor && this.#item === undefined)) {
         this.#showProblem(/** @type {Error} */ (failure).message);
       }

@@ -3,7 +3,7 @@
  * failures, slow responses and stale reads to it.
  */
 
-import { Refused, Silent, get } from './api.js';
+import { Refused, Silent, getData } from './api.js';
 import { el, fill, text } from './dom.js';
 
 /** The pause between two polls. */
@@ -30,7 +30,7 @@ export class Reader {
   async get(path, parameters = {}) {
     if (!this.isStale) {
       try {
-        return await get(path, parameters);
+        return await getData(path, parameters);
       } catch (failure) {
         if (!(failure instanceof Refused && failure.status >= 503)) {
           throw failure;
@@ -39,7 +39,7 @@ export class Reader {
       }
     }
     try {
-      return await get(path, { ...parameters, consistency: 'stale' });
+      return await getData(path, { ...parameters, consistency: 'stale' });
     } finally {
       this.#onStale(); // A "not found" response is stale too.
     }

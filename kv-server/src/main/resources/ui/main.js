@@ -1,6 +1,6 @@
 /** The entry point: shows the view that the URL selects, or the sign-in form if authentication is required. */
 
-import { Refused, Silent, getSession } from './api.js';
+import { Refused, Silent, expectCluster, getSession } from './api.js';
 import { clusterView } from './cluster-view.js';
 import { el, fill } from './dom.js';
 import { listenToKeys, showHelp } from './keyboard.js';
@@ -52,6 +52,7 @@ function render(session) {
     return;
   }
   const { access } = session;
+  expectCluster(session.cluster);
   markView(name);
   void showClusterName();
   showWho(access);

@@ -1,9 +1,9 @@
 /**
- * Writes of one key, and their outcomes. A write is conditional on the revision that the user saw, so it never overwrites another
- * client's change unasked.
+ * Writes of one key, and their outcomes. A write is conditional on the cluster and the revision that the user saw, so it never
+ * overwrites another client's change unasked.
  */
 
-import { Refused, Silent, get, write } from './api.js';
+import { Refused, Silent, getData, write } from './api.js';
 import { el } from './dom.js';
 import { bytesOf } from './value.js';
 
@@ -32,10 +32,10 @@ const unsettled = new Map();
  * Reads a key. Returns null if it does not exist.
  *
  * @param {string} key
- * @param {{ get: typeof get }} [reader] by default, the read is linearizable
+ * @param {{ get: typeof getData }} [reader] by default, the read is linearizable
  * @returns {Promise<KeyValue | null>}
  */
-export async function read(key, reader = { get }) {
+export async function read(key, reader = { get: getData }) {
   try {
     return await reader.get('v1/kv', { key });
   } catch (failure) {
