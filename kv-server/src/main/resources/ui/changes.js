@@ -14,10 +14,11 @@ const AGAIN_MILLIS = 2_000;
  * @param {string} prefix
  * @param {(events: WatchEvent[]) => void} tell
  * @param {(problem: Refused | Silent | null) => void} fail called with each error, and with null on each successful connection
- * @returns {{ stop: () => void }}
+ * @returns {{ stop: () => void, resume: () => void }} `resume` continues a watch that was denied, and otherwise does nothing
  */
 export function changes(prefix, tell, fail) {
   let isStopped = false;
+  let isDenied = false;
   let stream = new AbortController();
   let from = /** @type {number | null} */ (null);
 
@@ -51,6 +52,7 @@ export function changes(prefix, tell, fail) {
       const problem = failure instanceof Refused ? failure : new Silent('the server closed the stream');
       fail(problem);
       if (problem instanceof Refused && problem.status < 500 && problem.status !== 429) {
+        isDenied = [401, 403].includes(problem.status);
         return false;
       }
     }
@@ -66,6 +68,12 @@ export function changes(prefix, tell, fail) {
   document.addEventListener('visibilitychange', rest);
   void run();
   return {
+    resume: () => {
+      if (isDenied) {
+        isDenied = false;
+        void run();
+      }
+    },
     stop: () => {
       isStopped = true;
       stream.abort();

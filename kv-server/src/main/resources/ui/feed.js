@@ -44,7 +44,7 @@ export function feed(prefix, changed) {
       text(state, problem instanceof Refused && problem.status === 403 ? 'you do not have permission to watch these keys' : 'connection lost; reconnecting…');
     }
   });
-  return { node, stop: watch.stop };
+  return { node, ...watch };
 }
 
 /**

@@ -32,7 +32,13 @@ export function keysView(live, access) {
   fill(live.root, el('h1', { class: 'unseen' }, 'Keys'), searchForm(prefix), crumbs(prefix), panes, watch && watch.node);
   pane.follow();
   // Polling keeps the view current even if the watch is disconnected or the user lacks permission to watch.
-  live.start((reader) => Promise.all([list?.load(reader), pane.refresh(reader)]));
+  live.start(async (reader) => {
+    await Promise.all([list?.load(reader), pane.refresh(reader)]);
+    // A permission that is revoked and granted again does not always rebuild the view.
+    if (watch && mayAllUnder(access, 'watch', prefix)) {
+      watch.resume();
+    }
+  });
   return {
     stop: () => {
       clearTimeout(timer);

@@ -27,14 +27,28 @@ const who = /** @type {HTMLElement} */ (document.getElementById('who'));
 let shown = null;
 /** @type {Live | null} */
 let live = null;
+/** @type {Session | null} */
+let shownSession = null;
+/** The URL of what the page shows. The address bar is ahead of it while a new view waits for the server. */
+let shownUrl = location.href;
 let shows = 0;
 
 async function show() {
   const turn = ++shows;
   const session = await sessionNow();
-  if (turn === shows) {
+  // The former view stays usable until the server responds, so the user may have started an edit.
+  if (turn === shows && mayLeave()) {
     render(session);
   }
+}
+
+/** Returns whether the view may be replaced. If the user keeps an edit instead, restores the view's URL. */
+function mayLeave() {
+  const isAllowed = confirmDiscard();
+  if (!isAllowed && location.href !== shownUrl) {
+    history.pushState(null, '', shownUrl); // Fires no hashchange event.
+  }
+  return isAllowed;
 }
 
 /** @param {Session | null} session */
@@ -44,7 +58,8 @@ function render(session) {
   const name = Object.hasOwn(VIEWS, view) ? view : 'cluster';
   live?.stop();
   shown?.stop?.();
-  shown = null;
+  live = shown = shownSession = null;
+  shownUrl = location.href;
   if (!session) {
     setTitle('No response');
     fill(main, el('h1', {}, 'This server is not responding'), el('p', {}, 'Retrying automatically.'));
@@ -56,11 +71,13 @@ function render(session) {
   markView(name);
   void showClusterName();
   showWho(access);
+  shownSession = session;
+  live = new Live(() => follow(session));
   if (access.enabled && access.user === null) {
     signIn(main, () => void show());
+    live.start(() => Promise.resolve()); // The form has no data, but authentication may be disabled again.
     return;
   }
-  live = new Live(() => follow(session, turn));
   fill(main, live.warning, live.root);
   shown = VIEWS[name]?.(live, access) ?? null;
 }
@@ -69,14 +86,13 @@ function render(session) {
  * Rebuilds the view if the permissions or the cluster have changed, unless that would discard edits.
  *
  * @param {Session} session the session for which the view was built
- * @param {number} turn
  * @returns {Promise<boolean>} whether the session is unchanged
  */
-async function follow(session, turn) {
+async function follow(session) {
   const now = await getSession();
   // A server that has just started may not know its cluster yet.
   const isSame = JSON.stringify(now.access) === JSON.stringify(session.access) && [session.cluster, 'none'].includes(now.cluster);
-  if (!isSame && turn === shows && !hasUnsavedEdits()) {
+  if (!isSame && session === shownSession && !hasUnsavedEdits()) {
     render(now);
   }
   return isSame;
@@ -117,11 +133,14 @@ function showWho(access) {
   fill(who, access.enabled ? access.user : el('span', { class: 'note', title: 'Every client that this server admits can read and modify all data.' }, 'Authentication disabled'), token() !== null && access.user !== null && out);
 }
 
-/** @param {HashChangeEvent} event */
-function navigate(event) {
-  if (!confirmDiscard()) {
-    history.pushState(null, '', event.oldURL); // Restores the previous URL without firing another hashchange event.
-  } else if (!shown?.follow?.()) {
+function navigate() {
+  if (!mayLeave()) {
+    return;
+  }
+  if (shown?.follow?.()) {
+    shows++; // Cancels a switch to another view that still waits for the server.
+    shownUrl = location.href;
+  } else {
     void show();
   }
 }

@@ -17,7 +17,13 @@ export function hasUnsavedEdits() {
   return editor !== null && editor.area.isConnected && editor.area.value !== editor.original;
 }
 
-/** Returns whether the editor may be closed. Asks the user if that would lose changes. */
+/** Returns whether the editor may be closed. Asks the user if that would lose changes, but only once for the same changes. */
 export function confirmDiscard() {
-  return !hasUnsavedEdits() || confirm('Discard your unsaved changes?');
+  if (editor && hasUnsavedEdits()) {
+    if (!confirm('Discard your unsaved changes?')) {
+      return false;
+    }
+    trackEdits(editor.area);
+  }
+  return true;
 }
