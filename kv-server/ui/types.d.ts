@@ -92,10 +92,13 @@ interface ElectionParts extends Election {
   unreachable: Unreachable[];
 }
 
-interface KeyValue {
-  key: string;
+interface Value {
   value: string;
   encoding: 'utf8' | 'base64';
+}
+
+interface KeyValue extends Value {
+  key: string;
   version: number;
   createRevision: number;
   modRevision: number;

@@ -23,6 +23,12 @@ function clusterHeader() {
   return expectedCluster === null ? {} : { 'Raft-Cluster': expectedCluster };
 }
 
+/** Returns the headers that restrict a read or watch to the cluster that a write would name. */
+export function readHeaders() {
+  // A view that was built before its server knew a cluster cannot write, and is rebuilt as soon as the server knows one.
+  return expectedCluster === 'none' ? {} : clusterHeader();
+}
+
 /** An error response from the server, or from a proxy. */
 export class Refused extends Error {
   /**
@@ -39,6 +45,8 @@ export class Refused extends Error {
      * server that is busy or has no leader, because it may have rejected a copy that the browser has resent.
      */
     this.isUnknown = body.outcome !== 'not_applied' || status === 429 || status >= 500;
+    /** Whether the request itself is at fault, rather than a server that is busy, unavailable or in another cluster. */
+    this.isFinal = status < 500 && status !== 421 && status !== 429;
   }
 }
 
@@ -99,7 +107,7 @@ export async function get(path, parameters = {}, headers = {}) {
 }
 
 /**
- * Reads replicated data, only from the cluster that a write would name.
+ * Reads replicated data from the expected cluster.
  *
  * @template T
  * @param {string} path
@@ -107,8 +115,7 @@ export async function get(path, parameters = {}, headers = {}) {
  * @returns {Promise<T>}
  */
 export function getData(path, parameters = {}) {
-  // A view that was built before its server knew a cluster cannot write, and is rebuilt as soon as the server knows one.
-  return get(path, parameters, expectedCluster === 'none' ? {} : clusterHeader());
+  return get(path, parameters, readHeaders());
 }
 
 /** @typedef {{ access: Access, cluster: string | null }} Session the user's permissions, and the UUID of the cluster */

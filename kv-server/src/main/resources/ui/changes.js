@@ -1,6 +1,6 @@
 /** Streams key changes from the watch API. */
 
-import { Refused, Silent, send } from './api.js';
+import { Refused, Silent, readHeaders, send } from './api.js';
 import { parse } from './binary.js';
 
 /** The pause between two reads of the stream, so that the page processes frequent changes in batches. */
@@ -8,7 +8,7 @@ const GULP_MILLIS = 100;
 const AGAIN_MILLIS = 2_000;
 
 /**
- * Watches a prefix until stopped, or until the server rejects the watch with a 4xx status other than 429. Reconnects after an
+ * Watches a prefix until stopped, or until the server rejects the watch with a 4xx status other than 421 or 429. Reconnects after an
  * outage. Disconnects while the page is hidden, to free one of the browser's few connections and to reduce server load.
  *
  * @param {string} prefix
@@ -23,7 +23,7 @@ export function changes(prefix, tell, fail) {
   let from = /** @type {number | null} */ (null);
 
   async function follow() {
-    const response = await send('v1/watch', { prefix, from }, { headers: { Accept: 'application/x-ndjson' }, signal: stream.signal });
+    const response = await send('v1/watch', { prefix, from }, { headers: { ...readHeaders(), Accept: 'application/x-ndjson' }, signal: stream.signal });
     fail(null);
     const reader = /** @type {ReadableStream<Uint8Array>} */ (response.body).pipeThrough(/** @type {any} */ (new TextDecoderStream())).getReader();
     let rest = '';
@@ -51,7 +51,7 @@ export function changes(prefix, tell, fail) {
       }
       const problem = failure instanceof Refused ? failure : new Silent('the server closed the stream');
       fail(problem);
-      if (problem instanceof Refused && problem.status < 500 && problem.status !== 429) {
+      if (problem instanceof Refused && problem.isFinal) {
         isDenied = [401, 403].includes(problem.status);
         return false;
       }

@@ -1,13 +1,18 @@
 /** The button for every action that needs a confirmation. No double click, held key or burst of key presses can confirm. */
 
-import { el, text } from './dom.js';
+import { el, reveal, text } from './dom.js';
 
 /** How long the button must be left alone after it asks a question. This is the usual limit for a double click. */
 const QUIET_MILLIS = 500;
+/** How long a write may take without a message. */
+const SLOW_MILLIS = 500;
 
 export class ConfirmButton {
   #timer = 0;
   #isBusy = false;
+
+  /** Reports a slow action. Place it next to the button. */
+  progress = el('span', { class: 'note progress', role: 'status' });
 
   /**
    * @param {string} style the CSS class
@@ -60,9 +65,15 @@ export class ConfirmButton {
   async #run(action) {
     this.#isBusy = true;
     this.#mark();
+    const slow = setTimeout(() => {
+      text(this.progress, 'Waiting for the cluster to confirm…');
+      reveal(this.progress);
+    }, SLOW_MILLIS);
     try {
       await action();
     } finally {
+      clearTimeout(slow);
+      text(this.progress, '');
       this.#isBusy = false;
       this.#mark();
     }

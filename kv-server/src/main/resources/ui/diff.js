@@ -18,8 +18,8 @@ const LINE_CHARACTERS_MAX = 100_000;
 /**
  * Returns an element that shows the difference between two values. Binary values are compared as hex dumps.
  *
- * @param {KeyValue | null} before the old version, or null if the key did not exist
- * @param {KeyValue | null} after
+ * @param {Value | null} before the old version, or null if the key did not exist
+ * @param {Value | null} after
  */
 export function diff(before, after) {
   const lines = compare(linesOf(before), linesOf(after));
@@ -51,7 +51,7 @@ export function diff(before, after) {
   return node;
 }
 
-/** @param {KeyValue | null} item */
+/** @param {Value | null} item */
 function linesOf(item) {
   return item ? (item.encoding === 'base64' ? dump(item) : item.value).split('\n') : [];
 }

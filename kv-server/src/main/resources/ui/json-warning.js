@@ -2,14 +2,12 @@
 
 import { el, fill } from './dom.js';
 
-/**
- * @param {HTMLTextAreaElement} area
- * @param {import('./confirm-button.js').ConfirmButton} save the Save button, which is labelled “Save anyway” while the warning is visible
- */
-export function jsonWarning(area, save) {
+/** @param {import('./confirm-button.js').ConfirmButton} save the Save button, which is labelled “Save anyway” while the warning is visible */
+export function jsonWarning(save) {
   const node = el('p', { class: 'notice', role: 'alert', hidden: true });
   let label = save.node.textContent;
 
+  /** Must be called whenever the edit changes. */
   function dismiss() {
     if (!node.hidden) {
       node.hidden = true;
@@ -17,17 +15,18 @@ export function jsonWarning(area, save) {
     }
   }
 
-  area.addEventListener('input', dismiss);
   return {
     node,
+    dismiss,
     /**
      * Returns whether the edit may be saved, and shows the warning if not. If the user saves again without changing the text, the
      * edit is allowed.
      *
      * @param {KeyValue | null} stored
+     * @param {Value} edited
      */
-    allows(stored) {
-      const error = node.hidden && isDocument(stored) ? syntaxError(area.value) : null;
+    allows(stored, edited) {
+      const error = node.hidden && isDocument(stored) ? syntaxError(edited) : null;
       if (error === null) {
         dismiss();
         return true;
@@ -47,13 +46,16 @@ export function jsonWarning(area, save) {
  * @param {KeyValue | null} item
  */
 function isDocument(item) {
-  return item?.encoding === 'utf8' && /^\s*[{[]/.test(item.value) && syntaxError(item.value) === null;
+  return item !== null && /^\s*[{[]/.test(item.value) && syntaxError(item) === null;
 }
 
-/** @param {string} json */
+/** @param {Value} json */
 function syntaxError(json) {
+  if (json.encoding !== 'utf8') {
+    return 'It is binary data.';
+  }
   try {
-    JSON.parse(json);
+    JSON.parse(json.value);
     return null;
   } catch (failure) {
     return /** @type {SyntaxError} */ (failure).message;

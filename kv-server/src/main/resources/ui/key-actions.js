@@ -32,9 +32,8 @@ export class KeyActions {
   update(item) {
     this.#item = item;
     const reason = item && whyNotEdited(item);
-    text(this.#editButton, item ? 'Edit' : item === null ? 'Create key' : 'Set value');
+    text(this.#editButton, reason ? 'Replace' : item ? 'Edit' : item === null ? 'Create key' : 'Set value');
     text(this.#reason, reason ?? '');
-    this.#editButton.hidden = Boolean(reason);
     this.#deleteButton.hidden = item === null;
     if (item === null && this.#isAsking && !this.#isDeleting) {
       this.#offer();
@@ -59,7 +58,7 @@ export class KeyActions {
       this.#offer();
     });
     this.#isAsking = true;
-    fill(this.node, button.node, cancel);
+    fill(this.node, button.node, cancel, button.progress);
     button.ask();
     button.node.focus();
   }

@@ -4,7 +4,7 @@ import { Refused } from './api.js';
 import { el, fill, reveal } from './dom.js';
 import { bytes, keyName, number } from './format.js';
 import { KeyActions } from './key-actions.js';
-import { keyEditor } from './key-editor.js';
+import { KeyEditor } from './key-editor.js';
 import { KeyVersions } from './key-versions.js';
 import { may } from './rights.js';
 import { showValue, sizeOf } from './value.js';
@@ -15,7 +15,7 @@ import { describe, read, remove, revisionOf } from './writing.js';
 export class KeyDetail {
   /** @type {import('./writing.js').Seen} undefined until the key has been read */
   #item;
-  /** @type {ReturnType<typeof keyEditor> | null} */
+  /** @type {KeyEditor | null} */
   #editor = null;
   #outcome = el('div');
   #content = el('div');
@@ -71,7 +71,7 @@ export class KeyDetail {
       return now?.modRevision ?? 0;
     } catch (failure) {
       // A forbidden or invalid key concerns only this pane. It then shows no data, so the rest of the view is still current.
-      const isRejected = !this.#editor && failure instanceof Refused && failure.status < 500 && ![421, 429].includes(failure.status);
+      const isRejected = !this.#editor && failure instanceof Refused && failure.isFinal;
       if (isRejected || (!this.#editor && this.#item === undefined)) {
         this.#showProblem(/** @type {Error} */ (failure).message);
       }
@@ -143,7 +143,7 @@ export class KeyDetail {
 
   /** @param {import('./writing.js').Seen} item */
   #edit(item) {
-    this.#editor = keyEditor(this.#key, item, (isSaved) => {
+    this.#editor = new KeyEditor(this.#key, item, (isSaved) => {
       this.#editor = null;
       if (isSaved) {
         this.#acknowledge('Saved.');

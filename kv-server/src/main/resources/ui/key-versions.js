@@ -31,6 +31,8 @@ export class KeyVersions {
   #isEnabled = null;
   /** @type {number | undefined} the history's oldest revision when the versions were loaded */
   #oldest;
+  /** @type {number | undefined} the revision of the restore whose success is shown */
+  #restoredAt;
   #reloadsLeft = 0;
   #pending = Promise.resolve();
 
@@ -113,15 +115,23 @@ export class KeyVersions {
   #show(page) {
     this.#loaded = page;
     const newest = page.items[0];
+    if (newest && newest.revision > (this.#restoredAt ?? Infinity)) {
+      this.#restoredAt = undefined;
+      fill(this.#outcome);
+    }
     const current = newest?.type === 'put' ? newest : null;
     const contexts = page.items.map((version, i) => ({ version, older: page.items[i + 1], current }));
-    rows(this.#list, contexts, ({ version }) => String(version.revision), (context) => versionRow(context, this.#mayWrite, () => fill(this.#outcome), (message) => this.#finished(message)));
+    rows(this.#list, contexts, ({ version }) => String(version.revision), (context) => versionRow(context, this.#mayWrite, () => fill(this.#outcome), (message, revision) => this.#finished(message, revision)));
     const more = el('button', { type: 'button', class: 'quiet', onclick: () => this.#live.run((reader) => this.#enqueue(() => this.#loadOlder(reader))) }, 'Show older versions');
     fill(this.#footer, page.more ? more : startNote(page));
   }
 
-  /** @param {Node} message */
-  #finished(message) {
+  /**
+   * @param {Node} message
+   * @param {number | undefined} revision
+   */
+  #finished(message, revision) {
+    this.#restoredAt = revision;
     fill(this.#outcome, message);
     this.#heading.focus();
     reveal(this.#outcome);

@@ -1,20 +1,23 @@
-/** Protects the text in the open editor from being discarded without confirmation. */
+/** Protects the text or file in the open editor from being discarded without confirmation. */
 
-/** @type {{ area: HTMLTextAreaElement, original: string } | null} */
+/** @type {{ node: Element, content: () => unknown, original: unknown } | null} */
 let editor = null;
 
-/** @param {HTMLTextAreaElement} area the editor's text area; its current text is the baseline for detecting edits */
-export function trackEdits(area) {
-  editor = { area, original: area.value };
+/**
+ * @param {Element} node the editor's input
+ * @param {() => unknown} content returns what the user has entered; its current result is the baseline for detecting edits
+ */
+export function trackEdits(node, content) {
+  editor = { node, content, original: content() };
 }
 
-/** @param {HTMLTextAreaElement} area a slow save may finish after the user has opened another editor */
-export function forgetEdits(area) {
-  editor = editor?.area === area ? null : editor;
+/** @param {Element} node a slow save may finish after the user has opened another editor */
+export function forgetEdits(node) {
+  editor = editor?.node === node ? null : editor;
 }
 
 export function hasUnsavedEdits() {
-  return editor !== null && editor.area.isConnected && editor.area.value !== editor.original;
+  return editor !== null && editor.node.isConnected && editor.content() !== editor.original;
 }
 
 /** Returns whether the editor may be closed. Asks the user if that would lose changes, but only once for the same changes. */
@@ -23,7 +26,7 @@ export function confirmDiscard() {
     if (!confirm('Discard your unsaved changes?')) {
       return false;
     }
-    trackEdits(editor.area);
+    editor.original = editor.content();
   }
   return true;
 }

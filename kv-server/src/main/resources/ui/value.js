@@ -25,10 +25,10 @@ export function sizeOf(item) {
  */
 export function whyNotEdited(item) {
   if (item.encoding !== 'utf8') {
-    return 'Binary values cannot be edited here. Use “balsa put” or curl.';
+    return 'A binary value can only be replaced with a file.';
   }
   const isMixed = item.value.includes('\r') && /\r(?!\n)|(?<!\r)\n/.test(item.value);
-  return isMixed ? 'This value has mixed line endings, which the browser would change. Edit it with “balsa put” or curl.' : null;
+  return isMixed ? 'This value has mixed line endings, which the browser would change. It can only be replaced with a file.' : null;
 }
 
 /**
@@ -43,7 +43,7 @@ export function withLineEnds(edited, before) {
 
 /**
  * @param {Element} into
- * @param {KeyValue} item
+ * @param {Value} item
  */
 export function showValue(into, item) {
   if (item.encoding !== 'utf8') {
@@ -63,12 +63,26 @@ export function showValue(into, item) {
   fill(into, shown, rest > 0 && all);
 }
 
-/** @param {KeyValue} item a key whose value is base64-encoded */
+/** @param {Value} item */
 export function bytesOf(item) {
-  return Uint8Array.from(atob(item.value), (character) => character.charCodeAt(0));
+  return item.encoding === 'utf8' ? new TextEncoder().encode(item.value) : Uint8Array.from(atob(item.value), (character) => character.charCodeAt(0));
 }
 
-/** @param {KeyValue} item a key whose value is base64-encoded */
+/**
+ * Encodes bytes as the server does: as text if they are valid UTF-8, and otherwise as base64.
+ *
+ * @param {Uint8Array} content
+ * @returns {Value}
+ */
+export function fromBytes(content) {
+  try {
+    return { encoding: 'utf8', value: new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(content) };
+  } catch {
+    return { encoding: 'base64', value: btoa(Array.from(content, (byte) => String.fromCharCode(byte)).join('')) };
+  }
+}
+
+/** @param {Value} item */
 export function dump(item) {
   const all = bytesOf(item);
   const lines = [];

@@ -19,7 +19,8 @@ import { describe, restore } from './writing.js';
  * @param {Context} initial
  * @param {boolean} mayWrite
  * @param {() => void} started called before an attempt to restore the version
- * @param {(message: Node) => void} finished called with the outcome after an attempt to restore the version
+ * @param {(message: Node, revision: number | undefined) => void} finished called with the outcome of an attempt to restore the
+ *   version, and with the new revision if it succeeded
  */
 export function versionRow(initial, mayWrite, started, finished) {
   let context = initial;
@@ -56,7 +57,7 @@ export function versionRow(initial, mayWrite, started, finished) {
       started();
       const result = await restore(seen, target);
       details.open = false;
-      finished(report(result, target));
+      finished(report(result, target), result.is === 'done' ? result.revision : undefined);
     });
     const cancel = el('button', { type: 'button', onclick: () => {
       render();
@@ -68,7 +69,7 @@ export function versionRow(initial, mayWrite, started, finished) {
       el('p', { class: 'note' }, seen ? `Restoring changes the current value (revision ${number(seen.modRevision)}) as follows:` : 'Restoring creates the key with this value:'),
       diff(seen, target),
       expiry && el('p', { class: 'note' }, expiry),
-      el('div', { class: 'actions' }, sure.node, cancel),
+      el('div', { class: 'actions' }, sure.node, cancel, sure.progress),
     );
     sure.ask();
     sure.node.focus();

@@ -18,7 +18,8 @@ import { bytesOf } from './value.js';
  *
  * @typedef {{ is: 'refused' | 'unknown', why: string, now?: KeyValue | null }} Failure
  */
-/** @typedef {{ is: 'done' } | Failure} Result */
+/** @typedef {{ is: 'done', revision: number | undefined } | Failure} Result `revision` is that of the new version, unless the write was a delete */
+/** @typedef {() => Promise<{ deleted?: number, modRevision?: number }>} Change sends a write */
 
 /**
  * For each key whose last write has an unknown outcome, the revision on which that write was conditional. The rejection of a retry
@@ -47,14 +48,15 @@ export async function read(key, reader = { get: getData }) {
 }
 
 /**
- * Writes the value if the key is unchanged. A key that is attached to a lease keeps that lease.
+ * Writes the value if the key is unchanged.
  *
  * @param {string} key
  * @param {Seen} seen
- * @param {string} value
+ * @param {Value} value
+ * @param {KeyValue['lease']} lease undefined for a permanent key
  */
-export function put(key, seen, value) {
-  return attempt(key, seen, value, () => write('PUT', { key, lease: seen?.lease }, condition(seen), value));
+export function put(key, seen, value, lease) {
+  return attempt(key, seen, value, () => write('PUT', { key, lease }, condition(seen), bytesOf(value)));
 }
 
 /**
@@ -65,8 +67,7 @@ export function put(key, seen, value) {
  * @param {KeyValue} version
  */
 export function restore(seen, version) {
-  const body = version.encoding === 'base64' ? bytesOf(version) : version.value;
-  return attempt(version.key, seen, version.value, () => write('PUT', { key: version.key, lease: version.lease }, condition(seen), body));
+  return put(version.key, seen, version, version.lease);
 }
 
 /**
@@ -108,15 +109,15 @@ function condition(seen) {
 /**
  * @param {string} key
  * @param {Seen} seen
- * @param {string | null} wanted the new value, or null for a delete
- * @param {() => Promise<{ deleted?: number }>} change
+ * @param {Value | null} wanted the new value, or null for a delete
+ * @param {Change} change
  * @returns {Promise<Result>}
  */
 async function attempt(key, seen, wanted, change) {
-  const failure = await failureOf(change);
+  const { revision, failure } = await responseTo(change);
   if (!failure) {
     unsettled.delete(key);
-    return { is: 'done' };
+    return { is: 'done', revision };
   }
   const isRetry = unsettled.has(key) && (seen === undefined || unsettled.get(key) === revisionOf(seen));
   const isUnknown = failure.isUnknown || isRetry;
@@ -125,9 +126,9 @@ async function attempt(key, seen, wanted, change) {
   if (!isUnknown) {
     return { is: 'refused', why: now ? 'another client changed the key' : now === null ? 'the key was deleted, or has expired' : failure.why, ...changed };
   }
-  if (wanted === null ? now === null : now?.value === wanted && now.version === (seen?.version ?? 0) + 1) {
+  if (wanted === null ? now === null : now?.value === wanted.value && now.encoding === wanted.encoding && now.version === (seen?.version ?? 0) + 1) {
     unsettled.delete(key);
-    return { is: 'done' };
+    return { is: 'done', revision: now?.modRevision };
   }
   // Even another client's value proves nothing, because it may have replaced ours.
   unsettled.set(key, revisionOf(seen));
@@ -136,19 +137,21 @@ async function attempt(key, seen, wanted, change) {
 }
 
 /**
- * Sends a write, and returns null if it was applied.
+ * Sends a write. The result has no `failure` if the write was applied.
  *
- * @param {() => Promise<{ deleted?: number }>} change
+ * @param {Change} change
+ * @returns {Promise<{ revision?: number | undefined, failure?: { why: string, isUnknown: boolean, mayBeConflict: boolean } }>}
  */
-async function failureOf(change) {
+async function responseTo(change) {
   try {
-    return (await change()).deleted === 0 ? { why: 'the key does not exist', isUnknown: false, mayBeConflict: true } : null;
+    const { deleted, modRevision } = await change();
+    return deleted === 0 ? { failure: { why: 'the key does not exist', isUnknown: false, mayBeConflict: true } } : { revision: modRevision };
   } catch (failure) {
     if (failure instanceof Refused) {
-      return { why: failure.message, isUnknown: failure.isUnknown, mayBeConflict: ['precondition_failed', 'lease_not_found'].includes(failure.code) };
+      return { failure: { why: failure.message, isUnknown: failure.isUnknown, mayBeConflict: ['precondition_failed', 'lease_not_found'].includes(failure.code) } };
     }
     if (failure instanceof Silent) {
-      return { why: failure.message, isUnknown: true, mayBeConflict: false };
+      return { failure: { why: failure.message, isUnknown: true, mayBeConflict: false } };
     }
     throw failure;
   }
