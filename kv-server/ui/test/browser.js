@@ -16,7 +16,7 @@ const pictures = process.env.PICTURES;
  * @param {import('playwright-core').BrowserContextOptions} [options]
  */
 export async function open(url, options = {}) {
-  const context = await browser.newContext({ viewport: { width: 1180, height: 800 }, colorScheme: 'light', reducedMotion: 'reduce', ...options });
+  const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ignoreHTTPSErrors: true, colorScheme: 'light', reducedMotion: 'reduce', ...options });
   const page = await context.newPage();
   page.setDefaultTimeout(30_000);
   /** @type {string[]} */
@@ -54,10 +54,13 @@ export async function open(url, options = {}) {
       expectsDialog = false;
       return type;
     },
-    /** @param {string} [name] the file name of the screenshot, without the extension */
-    async picture(name) {
+    /**
+     * @param {string} [name] the file name of the screenshot, without the extension
+     * @param {boolean} [fullPage] false for only what the window shows
+     */
+    async picture(name, fullPage = true) {
       if (pictures && name) {
-        await page.screenshot({ path: `${pictures}/${name}.png`, fullPage: true });
+        await page.screenshot({ path: `${pictures}/${name}.png`, fullPage });
       }
     },
     /** @param {RegExp} [meant] matches the errors that the test causes on purpose; any other recorded error fails the test */
@@ -83,6 +86,18 @@ export async function isAccessible(page) {
     assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes.map((node) => `${node.html} ${node.failureSummary}`).join('; ')}`), [], colorScheme);
   }
   await page.emulateMedia({ colorScheme: 'light' });
+}
+
+/**
+ * Asserts that the user sees all of an element without scrolling.
+ *
+ * @param {import('playwright-core').Locator} locator
+ */
+export async function isOnScreen(locator) {
+  const share = await locator.evaluate((node) => new Promise((resolve) => {
+    new IntersectionObserver(([entry]) => resolve(entry?.intersectionRatio)).observe(node);
+  }));
+  assert(share > 0.97, `only ${share} of ${locator} is on the screen`);
 }
 
 /** @param {import('playwright-core').Page} page */

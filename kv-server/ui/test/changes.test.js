@@ -185,3 +185,60 @@ test('an unknown view shows the cluster', async () => {
   assert.match(await page.getByRole('heading', { name: /leader/ }).innerText(), /^n\d is the leader$/);
   await close();
 });
+
+test('the feed resumes when its permission returns, even if the view is not rebuilt', async () => {
+  const { page, button, close } = await signIn(await createUser('ed', 'read', 'write', 'watch'), 'keys?prefix=app/&key=app/color');
+  await page.getByText('no changes yet').waitFor();
+  await button('Edit').click();
+  await page.getByLabel('New value').fill('draft'); // Prevents the rebuild.
+  await grant('ed', 'read', 'write');
+  await page.getByText('you do not have permission to watch these keys').waitFor();
+  await grant('ed', 'read', 'write', 'watch');
+  await page.getByText('no changes yet').waitFor();
+  await operate('PUT', '/v1/kv/app/later', 'resumed');
+  await page.locator('.feed li', { hasText: 'resumed' }).waitFor();
+  await close();
+});
+
+test('the feed reports that it shows only the latest changes', async () => {
+  const { page, close } = await signIn(operator, 'keys?prefix=many/');
+  await page.getByText('no changes yet').waitFor();
+  await Promise.all(Array.from({ length: 30 }, (_, i) => operate('PUT', `/v1/kv/many/${i}`, 'value')));
+  await page.getByText('30 since you opened this view', { exact: true }).waitFor();
+  await operate('PUT', '/v1/kv/many/last', 'value');
+  await page.getByText('the latest 30 of 31 since you opened this view').waitFor();
+  assert.equal(await page.locator('.feed li').count(), 30);
+  await close();
+});
+
+test('the timeline reports that it shows only the latest elections', async () => {
+  const { elections: [election] } = await operate('GET', '/v1/cluster/elections');
+  const { page, button, close } = await signIn(operator, 'locks');
+  await page.route(/\/v1\/cluster\/elections\?/, (route) => {
+    const length = Number(new URL(route.request().url()).searchParams.get('limit'));
+    return route.fulfill({ json: { elections: Array.from({ length }, (_, i) => ({ ...election, term: 2_000 - i })), unreachable: [] } });
+  });
+  await page.getByRole('link', { name: 'Cluster', exact: true }).click();
+  for (const shown of [8, 100]) {
+    await until(async () => (await page.locator('.timeline > li').count()) === shown);
+    assert.equal(await page.getByText('Showing the latest').count(), 0);
+    await button('Show earlier elections').click();
+  }
+  await page.getByText('Showing the latest 1,000 elections.').waitFor();
+  await close();
+});
+
+// Keep this test last, because it disables authentication.
+test('the sign-in form disappears when authentication is disabled', async () => {
+  const [fresh, rejected] = [await open(`${UI}#locks`), await signIn('wrong', 'locks')];
+  await fresh.page.getByText('This cluster requires authentication.').waitFor();
+  await rejected.page.getByText('This token is not valid.').waitFor();
+  await fresh.page.getByLabel('Token').fill('half typed');
+  await requestsNoData(fresh.page);
+  assert.equal(await fresh.page.getByLabel('Token').inputValue(), 'half typed');
+  await operate('PUT', '/v1/access', { enabled: false });
+  for (const { page, close } of [fresh, rejected]) {
+    await page.getByLabel('Lock name prefix').waitFor();
+    await close();
+  }
+});

@@ -122,7 +122,7 @@ test('a change that somebody else overtook is shown, and nothing is replaced uns
   await page.getByText('This key changed while you were editing it.').waitFor();
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByText('Not saved: another client changed the key.').waitFor();
-  assert.equal(await page.locator('pre.value').innerText(), 'theirs');
+  assert.deepEqual(await page.locator('.diff > *').allInnerTexts(), ['- theirs', '+ mine']);
   assert.equal(await page.getByLabel('New value').inputValue(), 'mine');
   assert.equal(await valueOf('raced'), 'theirs');
   await isAccessible(page);
@@ -132,7 +132,7 @@ test('a change that somebody else overtook is shown, and nothing is replaced uns
   await page.locator('pre.value', { hasText: 'theirs again' }).waitFor();
   assert.equal(await valueOf('raced'), 'theirs again');
   await page.getByRole('button', { name: 'Overwrite with my value' }).click();
-  await page.locator('pre.value', { hasText: 'mine' }).waitFor();
+  await page.locator('pre.value:not(.diff)', { hasText: 'mine' }).waitFor();
   assert.equal(await valueOf('raced'), 'mine');
   await close();
 });

@@ -61,7 +61,7 @@ const WRITES = {
  * @param {string} key
  * @param {string} [origin]
  */
-async function prepare(key, origin = nginx.origin) {
+async function prepare(key, origin = nginx.tlsOrigin) {
   await put(key, 'first');
   await put(key, 'second');
   return openKey(origin, key);
