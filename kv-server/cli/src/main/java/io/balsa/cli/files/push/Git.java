@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -22,7 +20,7 @@ import java.util.stream.Collectors;
 final class Git {
     static final String DIRECTORY = ".git";
 
-    /** The exit code of {@code check-ignore} and {@code config} if they find nothing. */
+    /** The exit code of {@code check-ignore} for a name that is not ignored. */
     private static final int NO_MATCH = 1;
 
     private Git() {}
@@ -51,60 +49,6 @@ final class Git {
         return list(directory, "--others", "--ignored", "--exclude-standard");
     }
 
-    /**
-     * Returns the files that match an ignore rule, tracked or not, for a repository that Git rejects. Git evaluates the rules
-     * in an empty repository, and never opens the rejected one, whose configuration could name programs to run.
-     *
-     * @throws IOException if there may be rules that this would miss
-     */
-    static Set<String> matchingIgnoreRules(Path directory) throws IOException {
-        Path top = directory;
-        while (top != null && !Files.exists(top.resolve(DIRECTORY))) {
-            top = top.getParent();
-        }
-        if (top == null || System.getenv("GIT_WORK_TREE") != null) {
-            throw new IOException("the repository is outside its working tree");
-        }
-        Path own = top.resolve(DIRECTORY);
-        if (Files.isRegularFile(own)) { // A linked worktree or a submodule.
-            own = top.resolve(Files.readString(own).strip().replaceFirst("^gitdir: *", ""));
-        }
-        Path common = own.resolve(textOrEmpty(own.resolve("commondir")).strip());
-        String settings = (textOrEmpty(common.resolve("config")) + textOrEmpty(own.resolve("config.worktree")))
-                .toLowerCase(Locale.ROOT);
-        if (settings.contains("excludesfile")
-                || settings.contains("[include")
-                || !run(
-                                Objects.requireNonNull(top.getRoot()),
-                                NO_MATCH,
-                                List.of("config", "--get-regexp", "^includeif"))
-                        .isEmpty()) {
-            throw new IOException("the configuration may add ignore rules for this repository");
-        }
-        Path empty = Files.createTempDirectory("balsa-git").toAbsolutePath();
-        try {
-            for (String name : List.of("objects", "refs", "info")) {
-                Files.createDirectory(empty.resolve(name));
-            }
-            Files.writeString(empty.resolve("HEAD"), "ref: refs/heads/main\n");
-            Files.writeString(empty.resolve("info/exclude"), textOrEmpty(common.resolve("info/exclude")));
-            List<String> arguments = new ArrayList<>(List.of("--git-dir=" + empty, "--work-tree=" + top));
-            if (settings.contains("ignorecase")) {
-                arguments.addAll(List.of("-c", "core.ignoreCase=true"));
-            }
-            arguments.addAll(List.of("ls-files", "-z", "--others", "--ignored", "--exclude-standard"));
-            return names(run(directory, 0, arguments));
-        } finally {
-            for (String name : List.of("HEAD", "info/exclude", "info", "refs", "objects", "")) {
-                Files.deleteIfExists(empty.resolve(name));
-            }
-        }
-    }
-
-    private static String textOrEmpty(Path file) throws IOException {
-        return Files.notExists(file) ? "" : Files.readString(file);
-    }
-
     /** Returns whether a rule covers the directory or all names in it, by asking about a name that no rule has. */
     static boolean ignoresEverything(Path directory) throws IOException {
         return !run(directory, NO_MATCH, List.of("check-ignore", "--no-index", "any name at all"))
@@ -114,11 +58,7 @@ final class Git {
     private static Set<String> list(Path directory, String... options) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("ls-files", "-z"));
         arguments.addAll(List.of(options));
-        return names(run(directory, 0, arguments));
-    }
-
-    private static Set<String> names(String output) {
-        return Arrays.stream(output.split("\0", -1))
+        return Arrays.stream(run(directory, 0, arguments).split("\0", -1))
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet());
     }

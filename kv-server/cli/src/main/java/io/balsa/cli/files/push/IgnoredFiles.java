@@ -22,22 +22,12 @@ final class IgnoredFiles {
     static Predicate<Key> check(SourceDirectory source, boolean isChosen, Consumer<String> warn) throws IOException {
         Set<Key> ignored;
         try {
-            ignored = source.ignoredByGit(false);
+            ignored = source.ignoredByGit();
         } catch (IOException failure) {
             if (isChosen) {
                 warn.accept(
                         "cannot find out which files Git ignores, so no contents are shown: " + failure.getMessage());
                 return key -> true;
-            }
-            try {
-                Set<Key> matching = source.ignoredByGit(true);
-                if (source.files().stream().map(KeyValue::key).noneMatch(matching::contains)) {
-                    warn.accept(
-                            "no file matches an ignore rule, so the push continues, although " + failure.getMessage());
-                    return matching::contains;
-                }
-            } catch (IOException alsoFailed) {
-                failure.addSuppressed(alsoFailed);
             }
             throw new IOException(
                     "cannot find out which files Git ignores: " + failure.getMessage()

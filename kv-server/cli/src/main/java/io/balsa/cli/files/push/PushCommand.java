@@ -93,7 +93,7 @@ public final class PushCommand extends ClientCommand {
     @Option(
             names = "--include-ignored",
             description = "Also push the files that Git ignores. Without it, they stop the push, unless all of DIR is"
-                    + " ignored. It is also needed if Git cannot find out which files it ignores.")
+                    + " ignored. It is also needed in a repository that Git cannot read.")
     private boolean includeIgnored;
 
     @Mixin

@@ -135,15 +135,13 @@ final class SourceDirectory extends SimpleFileVisitor<Path> {
     /**
      * Returns the keys of the files that Git ignores, whether or not they were read.
      *
-     * @param rulesOnly whether to leave the repositories unopened, and include every file that an ignore rule matches
      * @throws IOException if Git is missing or rejects a repository
      */
-    Set<Key> ignoredByGit(boolean rulesOnly) throws IOException {
+    Set<Key> ignoredByGit() throws IOException {
         Set<String> ignored = new HashSet<>();
         for (Path repository : repositories) {
             String start = repository.equals(root) ? "" : FileNames.of(root, repository) + "/";
-            Set<String> names = rulesOnly ? Git.matchingIgnoreRules(repository) : Git.ignored(repository);
-            names.forEach(name -> ignored.add(start + name));
+            Git.ignored(repository).forEach(name -> ignored.add(start + name));
         }
         Set<Key> keys = new HashSet<>();
         ignored.forEach(name -> keys.add(prefix.key(name)));

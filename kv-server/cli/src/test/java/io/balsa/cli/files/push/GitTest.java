@@ -192,31 +192,6 @@ final class GitTest extends SharedServer {
                 .doesNotContain("secret", "former");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"echo '[invalid' >.git/config", "rm -rf .git; echo 'gitdir: /absent/worktrees/a' >.git"})
-    void aRepositoryThatGitRejectsIsPushedIfNoFileMatchesAnIgnoreRule(String damage) throws Exception {
-        assertThat(shell(damage)).isZero();
-        server.put("p/sub/.env", "secret");
-        push("--yes").exits(4).prints("cannot find out which files Git ignores");
-        Run run = push("--yes", "--exclude", ".env", "--prune", "--values").exits(0);
-        assertThat(run.out()).contains("+ 2").doesNotContain("secret");
-        assertThat(keys()).containsExactly("p/link/a", "p/sub/.env", "p/sub/a", "p/untracked");
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "mkdir -p .git/info; echo untracked >.git/info/exclude",
-                "echo untracked >rules; git config core.excludesFile \"$PWD/rules\"",
-                "git config include.path elsewhere",
-                "echo UNTRACKED >.gitignore; git config core.ignoreCase true"
-            })
-    void theRulesInsideARepositoryThatGitRejectsStopThePushToo(String rule) throws Exception {
-        assertThat(shell(rule + "; echo '[invalid' >>.git/config")).isZero();
-        push("--yes", "--exclude", ".env").exits(4).prints("cannot find out which files Git ignores");
-        assertThat(keys()).isEmpty();
-    }
-
     @Test
     void trackedRequiresARepository(@TempDir Path plain) throws IOException {
         Files.writeString(plain.resolve("a"), "1");
