@@ -139,7 +139,8 @@ final class TurnBudgetTest {
 
     @Test
     void batchesAreSmallOnlyWhileHistoryIsListed() {
-        run(List.of(write(new HistoryCommand.Enable(0, 0)), write(put(1)), write(put(2))));
+        run(List.of(write(new HistoryCommand.Enable(0, 0)), write(put(1))));
+        run(List.of(write(put(2)))); // The leader also activates command version 12.
         assertThat(firstBatchOfWrites()).isEqualTo(100);
 
         Query page = new Query.Page(ALL, null, 1_000, 3 << 20, false, false, null, 0);

@@ -168,7 +168,7 @@ final class MessageCodecTest {
             try {
                 assertThat(decodeAll(garbage)).isEmpty();
             } catch (MalformedFrameException refused) {
-                assertThat(refused.getMessage()).containsAnyOf("frame", "a TLS handshake");
+                assertThat(refused.getMessage()).containsAnyOf("frame", "a TLS handshake", "looks like HTTP");
             }
         }
     }
