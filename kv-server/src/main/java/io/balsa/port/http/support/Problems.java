@@ -143,7 +143,11 @@ public final class Problems {
                         Problem.TOO_LARGE,
                         "this request deletes or replaces more than " + HistoryCost.describe(limit)
                                 + ", which history cannot"
-                                + " record for one write; nothing was changed; split it into smaller requests, or first"
+                                + " record for one write; nothing was changed; split it into smaller requests,"
+                                + (limit < HistoryCost.limit(Long.MAX_VALUE)
+                                        ? " raise that limit with 'balsa history on --max-mb',"
+                                        : "")
+                                + " or first"
                                 + " discard the history with 'balsa history off'")
                 .with("limit", limit);
     }
