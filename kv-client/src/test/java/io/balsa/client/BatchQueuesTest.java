@@ -44,7 +44,7 @@ final class BatchQueuesTest {
     }
 
     @Test
-    void bulkWritesOfAnyKindDelayNoSmallFencedPut() {
+    void largeBulkWritesDelayNoSmallFencedPut() {
         for (int i = 0; i < 100; i++) {
             var unused = client.putAsync("bulk", new byte[100_000], CallOption.exactlyOnce());
             unused = client.putAsync("bulk", new byte[100_000], CallOption.fence("job", 5), CallOption.exactlyOnce());
@@ -54,6 +54,25 @@ final class BatchQueuesTest {
         var unused = client.putAsync("checkpoint", "1", CallOption.fence("job", 5));
 
         calls.next("/v1/kv/checkpoint");
+    }
+
+    @Test
+    void aCheckpointOvertakesSmallFencedPutsWithALongerDeadline() {
+        CallOption fence = CallOption.fence("job", 5);
+        for (int i = 0; i < 1_000; i++) {
+            var unused = client.putAsync(
+                    "bulk",
+                    new byte[15_000],
+                    fence,
+                    CallOption.exactlyOnce(),
+                    CallOption.deadline(Duration.ofHours(1)));
+        }
+        Sent first = calls.rest().getFirst();
+        var unused = client.putAsync("checkpoint", "1", fence, CallOption.exactlyOnce());
+
+        first.respond(Response.written(2));
+
+        assertThat(calls.next("/v1/batch").body).contains("checkpoint");
     }
 
     @Test

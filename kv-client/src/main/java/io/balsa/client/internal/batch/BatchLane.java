@@ -118,10 +118,22 @@ public final class BatchLane {
     void enter(BatchedExchange exchange) {
         synchronized (this) {
             hasUnrepeatable = (hasUnrepeatable && !waiting.isEmpty()) || !exchange.batchEntry.isRepeatable();
-            waiting.add(exchange);
+            if (isUrgent(exchange)) {
+                waiting.addFirst(exchange);
+            } else {
+                waiting.add(exchange);
+            }
             waitingBytes += exchange.batchEntry.bytesMax();
         }
         sendPending();
+    }
+
+    /** A bulk write needs a long deadline, which a checkpoint of the same kind and size cannot outlast. Guarded by this. */
+    private boolean isUrgent(BatchedExchange exchange) {
+        BatchedExchange last = waiting.peekLast();
+        return last != null
+                && (queue == BatchEntry.Queue.COORDINATION || queue == BatchEntry.Queue.LARGE_COORDINATION)
+                && exchange.batchEntry.timeout().multipliedBy(2).compareTo(last.batchEntry.timeout()) < 0;
     }
 
     /** Sends requests until the queue is empty or no slot is free. Returns immediately if another thread is sending. */
