@@ -1,8 +1,10 @@
 package io.balsa.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.Watch;
 import io.balsa.client.Watched;
 import io.balsa.testkit.LocalNode;
@@ -26,8 +28,10 @@ final class InvalidWatchTest {
         try (LocalNode node = new LocalNode(directory, "n1");
                 BalsaClient client = node.client().build()) {
             node.start(LocalNode.SOLE_VOTER);
+            assertThatThrownBy(() -> client.watch(keys(65, 1), _ -> {}))
+                    .isInstanceOf(NotAppliedException.class)
+                    .hasMessageNotContaining("initial()");
             for (Watch watch : List.of(
-                    client.watch(keys(65, 1), _ -> {}),
                     client.watch(keys(65, 1).initial(), _ -> {}),
                     client.watch(keys(1, 4_097).initial(), _ -> {}),
                     client.watch(keys(64, 4_000).initial(), _ -> {}),

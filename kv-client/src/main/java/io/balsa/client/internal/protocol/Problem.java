@@ -92,7 +92,7 @@ public record Problem(
     /** Returns whether the code rejects a request as malformed or past a limit, by a server or a proxy. */
     public static boolean isInvalid(String code) {
         return switch (code) {
-            case "bad_request", "too_large", "uri_too_long", "http_414", "http_431" -> true;
+            case "bad_request", "too_large", "uri_too_long", "http_413", "http_414", "http_431" -> true;
             default -> false;
         };
     }

@@ -46,6 +46,8 @@ public final class NetChanges implements WatchListener {
     private final WatchListener listener;
     private final LongSupplier nanoTime;
     private final long loadingNanosMax;
+    /** The last time at which a new connection may still start the watch within its deadline. */
+    private final long lastChanceNanos;
 
     private State state;
     private String whyUntracked = "the previous values are unknown";
@@ -55,7 +57,7 @@ public final class NetChanges implements WatchListener {
     private long loadedAhead = -1;
 
     private long loadedBytes;
-    private boolean hasListingBegun;
+    private boolean isWithinEvent;
     private long loadingSinceNanos;
 
     // While reloading.
@@ -69,6 +71,7 @@ public final class NetChanges implements WatchListener {
         this.listener = listener;
         this.nanoTime = nanoTime;
         this.loadingNanosMax = deadline.toNanos() / 2;
+        this.lastChanceNanos = nanoTime.getAsLong() + deadline.toNanos() / 5 * 4;
         boolean listsFirst = what.isInitial() && what.first() < 0;
         state = what.hasPrevious() ? State.UNTRACKED : listsFirst ? State.FOLLOWING : State.LOADING;
     }
@@ -106,12 +109,9 @@ public final class NetChanges implements WatchListener {
         return state == State.LOADING;
     }
 
-    /** Starts the time limit of the loading. One value can take longer than that, so a part of it counts. */
-    void listingArrives() {
-        if (!hasListingBegun) {
-            hasListingBegun = true;
-            loadingSinceNanos = nanoTime.getAsLong();
-        }
+    /** Notes whether the last read has ended within an event, such as a large value. */
+    void setWithinEvent(boolean isWithin) {
+        isWithinEvent = isWithin;
     }
 
     /** Returns the request with which the watch must start again, or null if its connection continues. */
@@ -121,7 +121,7 @@ public final class NetChanges implements WatchListener {
             state = State.FOLLOWING;
             return what.initial();
         }
-        if (state == State.LOADING && hasListingBegun && isLoadingTooLong()) {
+        if (state == State.LOADING && ((loadedBytes > 0 && isLoadingTooLong()) || wouldMissTheStart())) {
             stopTracking("its keys took too long to load, or exceeded " + (LOADED_BYTES_MAX >> 20) + " MiB");
             return what;
         }
@@ -132,6 +132,11 @@ public final class NetChanges implements WatchListener {
         return known.isTooLarge()
                 || loadedBytes > LOADED_BYTES_MAX
                 || nanoTime.getAsLong() - loadingSinceNanos > loadingNanosMax;
+    }
+
+    /** One value alone can take longer than the deadline. Nobody waits for a watch that starts at a given revision. */
+    private boolean wouldMissTheStart() {
+        return isWithinEvent && what.first() < 0 && nanoTime.getAsLong() - lastChanceNanos > 0;
     }
 
     private void stopTracking(String reason) {
@@ -166,7 +171,9 @@ public final class NetChanges implements WatchListener {
     }
 
     private void load(List<Change> part) {
-        listingArrives();
+        if (loadedBytes == 0) {
+            loadingSinceNanos = nanoTime.getAsLong();
+        }
         part.forEach(known::apply);
         loadedBytes += part.stream().mapToLong(NetChanges::bytes).sum();
     }

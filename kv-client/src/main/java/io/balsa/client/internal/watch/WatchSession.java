@@ -276,8 +276,8 @@ public final class WatchSession implements Watch {
             if (part.status() == 200) {
                 cluster.responded();
                 lines.add(part.bytes(), this::event);
-                if (netChanges != null && lines.isWithinLine()) {
-                    netChanges.listingArrives();
+                if (netChanges != null) {
+                    netChanges.setWithinEvent(lines.isWithinLine());
                 }
                 long before = watches.timer.nanoTime();
                 cursor.deliverListing();
@@ -422,6 +422,10 @@ public final class WatchSession implements Watch {
                     if (failure != null || again) {
                         tried.clear();
                         connect();
+                    } else if (mustStartInTime()
+                            && Problem.isInvalid(why.code())
+                            && started.completeExceptionally(why)) {
+                        close();
                     } else {
                         started.complete(false);
                         listener.refused(why);

@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -187,7 +188,19 @@ final class NetChangesTest {
     }
 
     @Test
-    @Tag("extended")
+    void unfinishedValueIsAbandonedOnlyShortlyBeforeTheDeadline() {
+        AtomicLong seconds = new AtomicLong();
+        NetChanges net = new NetChanges(
+                WatchRequest.prefix(""), plain, () -> TimeUnit.SECONDS.toNanos(seconds.get()), Duration.ofSeconds(10));
+        net.setWithinEvent(true);
+        seconds.set(7);
+        assertThat(net.nextRequest()).isNull();
+        seconds.set(9);
+        assertThat(net.nextRequest()).isEqualTo(WatchRequest.prefix(""));
+    }
+
+    @Test
+    @Tag("slow")
     void firstValueThatTakesLongerThanTheDeadlineDoesNotPreventTheStart() throws Exception {
         FakeStream server = server((target, out) -> {
             if (!target.contains("initial")) {
@@ -201,7 +214,7 @@ final class NetChangesTest {
         });
         BalsaClient client = BalsaClient.builder()
                 .endpoints(server.url())
-                .deadline(Duration.ofSeconds(8))
+                .deadline(Duration.ofSeconds(20))
                 .build();
         opened.addFirst(client);
 
