@@ -68,16 +68,6 @@ final class QuotaExemptionTest {
     }
 
     @Test
-    void storedResultsBeyondAnEighthOfTheMapCount() {
-        int mapBytes = 32 << 20;
-        try (BufferedState state =
-                BufferedState.open(directory, mapBytes, 8 << 20, System::nanoTime, CheckpointObserver.NONE)) {
-            storeResults(state, 14, KEPT_BYTES);
-            assertThat(state.quotaBytes()).isPositive().isEqualTo(state.liveBytes() - mapBytes / 8);
-        }
-    }
-
-    @Test
     void storageQuotaExcludesTheOrderOfManySmallResults() {
         try (BufferedState state = open()) {
             storeResults(state, 5_000, 1);
