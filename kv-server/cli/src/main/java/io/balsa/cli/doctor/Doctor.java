@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExample:%n",
         footer = {
             "  balsa doctor --config balsa.conf       # the server need not be running",
-            "  balsa doctor -- --id n1 --data-dir data/n1 --raft 10.0.0.1:9081 --operator-token FILE",
+            "  balsa doctor -- --id n1 --data-dir data/n1 --http 10.0.0.1:8081",
             "  balsa doctor --endpoints http://10.0.0.1:8081 --backups /var/backups/balsa",
             "",
             "Exit codes: 0 no problems found, 1 problems found, 2" + " usage error, 4 the check could not be performed."

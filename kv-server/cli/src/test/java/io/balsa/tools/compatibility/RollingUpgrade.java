@@ -96,12 +96,11 @@ final class RollingUpgrade implements AutoCloseable {
                 replace(id, released, false, load);
             }
             replace("n1", current, true, load);
-            if (isPlain && commandVersion() != CommandVersions.INITIAL) {
-                violations.add("the upgrade did not begin at command version 1");
-            }
             List<ServerProcess> mixed = List.copyOf(running.values());
             Build.await("n1 leads", () -> ClusterExchanges.transferLeadership(server(current, "n1"), mixed));
-            Build.await("n1 raises the command version", () -> commandVersion() == CommandVersions.FLOOR);
+            if (commandVersion() >= CommandVersions.UNRECORDED_VALUES) {
+                violations.add("the command version has risen beyond the released servers");
+            }
             List<Step> steps = List.of(
                     new Step("n2", current, false),
                     new Step("n2", released, true),
@@ -118,6 +117,7 @@ final class RollingUpgrade implements AutoCloseable {
                 violations.addAll(writeAndReplay(history));
             }
             violations.addAll(HistoryCheck.run(List.copyOf(running.values())));
+            Build.await("history raises the version", () -> commandVersion() == CommandVersions.UNRECORDED_VALUES);
             violations.addAll(writeAndReplay(history));
             if (history != null) {
                 // History now omits large values. One server gets such changes in a snapshot, and must replay them.
@@ -148,7 +148,7 @@ final class RollingUpgrade implements AutoCloseable {
             }
             System.out.println(load.acknowledged() + " writes were acknowledged");
         }
-        released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work);
+        released.restore(HistoryCheck.backup(server(current, "n1"), current, work), work, "--long-revisions");
         return violations;
     }
 
