@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * measures the baseline write gap. Two servers temporarily return to the release, and one server of each build is wiped, so that
  * it needs a snapshot in the mixed cluster.
  *
- * <p>A plain run uses only puts, so the cluster is at command version 1 until the current build leads. The other run
- * holds a lease and a lock throughout, and has a full history from the start.
+ * <p>A plain run uses only puts, and turns history on after the upgrade. The other run holds a lease and a lock
+ * throughout, and has a full history from the start.
  */
 final class RollingUpgrade implements AutoCloseable {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
