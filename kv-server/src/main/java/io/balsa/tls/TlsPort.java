@@ -72,7 +72,7 @@ public final class TlsPort implements AutoCloseable {
     }
 
     /**
-     * Like {@link #accept(Channel, Runnable)}, with application protocol negotiation (ALPN).
+     * Like {@link #accept(Channel, IntConsumer)}, with application protocol negotiation (ALPN).
      *
      * @param channel the accepted connection
      * @param protocols the protocols to offer, most preferred first

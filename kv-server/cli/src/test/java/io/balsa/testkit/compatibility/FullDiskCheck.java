@@ -34,15 +34,15 @@ public final class FullDiskCheck implements AutoCloseable {
         return run("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "tmpfs", disk.toString());
     }
 
-    /** Upgrades a server at command version 1 whose disk is full, although that adds a log entry. */
+    /** Upgrades a server with history whose disk is full, although the new command version adds a log entry. */
     public static void upgradeFrom(Build released, Build current, Path work) throws IOException, InterruptedException {
         try (FullDiskCheck check = mounted(work)) {
             ServerProcess old = check.start(released);
-            int keys = check.fill(old, false);
-            check.awaitCommandVersion(old, CommandVersions.INITIAL);
+            int keys = check.fill(old, true);
+            check.awaitCommandVersion(old, CommandVersions.FLOOR);
             old.kill();
             ServerProcess server = check.start(current);
-            check.awaitCommandVersion(server, CommandVersions.FLOOR);
+            check.awaitCommandVersion(server, CommandVersions.UNRECORDED_VALUES);
             check.verify(server, 0, keys);
             check.delete(server, keys / 4, keys);
             check.awaitWrites(server);
