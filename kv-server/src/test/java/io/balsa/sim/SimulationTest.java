@@ -157,6 +157,14 @@ class SimulationTest {
                 .containsKeys("state diverged", "write", "read");
     }
 
+    @Test
+    @Tag("extended")
+    void renewalDoesNotWaitAtTheBoundaryOfTheLogsCache() {
+        assertThat(Simulation.run(172_117_367, FrozenRuns.features(16_000_000_000L))
+                        .counts())
+                .containsKey("renewal completed early");
+    }
+
     /** Its tag gives it a JVM with the optimizing compiler. */
     @Test
     @Tag("simulation")

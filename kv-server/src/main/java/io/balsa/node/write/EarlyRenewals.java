@@ -43,21 +43,30 @@ public final class EarlyRenewals {
         }
         Map<EntryId, Outcome> certain = new HashMap<>();
         long workEnd = stateMachine.work() + TURN_WORK_MAX;
-        for (LogEntry entry : raft.committedEntries(forecast.nextIndex(), TURN_BYTES_MAX)) {
-            if (entry.isNoOp() || entry.kind() == LogEntry.Kind.MEMBERSHIP) {
-                forecast.skip();
-            } else {
-                Outcome renewed = forecast.examine(entry.command());
-                if (renewed != null) {
-                    certain.put(entry.id(), renewed);
+        long bytes = 0;
+        // A read from disk stops at the first cached entry, so one read may not suffice.
+        while (hasWork() && bytes < TURN_BYTES_MAX && stateMachine.work() < workEnd) {
+            for (LogEntry entry : raft.committedEntries(forecast.nextIndex(), TURN_BYTES_MAX - bytes)) {
+                bytes += entry.sizeBytes();
+                examine(entry, certain);
+                if (stateMachine.work() >= workEnd) {
+                    break;
                 }
-            }
-            if (stateMachine.work() >= workEnd) {
-                break;
             }
         }
         if (!certain.isEmpty()) {
             writes.completeEarly(certain, nowNanos);
+        }
+    }
+
+    private void examine(LogEntry entry, Map<EntryId, Outcome> certain) {
+        if (entry.isNoOp() || entry.kind() == LogEntry.Kind.MEMBERSHIP) {
+            forecast.skip();
+        } else {
+            Outcome renewed = forecast.examine(entry.command());
+            if (renewed != null) {
+                certain.put(entry.id(), renewed);
+            }
         }
     }
 }
