@@ -82,7 +82,7 @@ final class CommandEnvironmentTest {
     }
 
     @Test
-    void pushFromAnotherUsersRepositoryStopsOnlyForAnIgnoredFile() throws Exception {
+    void pushFromAnotherUsersRepositoryAdvisesSafeDirectoryFirst() throws Exception {
         assumeTrue(shell("git --version").exit() == 0, "git is missing");
         assertThat(shell("git init -q repo && echo .env >repo/.gitignore && mkdir repo/config && echo 1 >repo/config/a")
                         .exit())
@@ -90,8 +90,6 @@ final class CommandEnvironmentTest {
         // Git's own switch for a repository that belongs to another user.
         String push = "GIT_TEST_ASSUME_DIFFERENT_OWNER=1 GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1"
                 + " balsa push repo/config --prefix p --yes --timeout 2m";
-        assertThat(shell(push).output()).contains("dubious ownership", "create p/a");
-
         Files.writeString(directory.resolve("repo/config/.env"), "secret");
         assertThat(shell(push).output()).containsSubsequence("safe.directory if you trust it", "--include-ignored");
         assertThat(client.get("p/.env")).isEmpty();
