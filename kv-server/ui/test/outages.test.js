@@ -184,7 +184,7 @@ test('the server returns without a leader, and has missed changes', together, as
 });
 
 test('a page that is opened without a leader warns, also on a phone', async () => {
-  await Promise.all(MATRIX.filter(({ user }) => user === 'operator').map(async (entry, i) => {
+  for (const [i, entry] of MATRIX.filter(({ user }) => user === 'operator').entries()) {
     const tab = await openAs(entry.user, entry.view);
     await tab.page.setViewportSize({ width: 360, height: 740 });
     await isOutdated(NO_LEADER, 'first-value', ['No leader'])({ ...entry, ...tab });
@@ -194,7 +194,7 @@ test('a page that is opened without a leader warns, also on a phone', async () =
       await isAccessible(tab.page);
     }
     await tab.close();
-  }));
+  }
 });
 
 test('the cluster recovers, and the server catches up', together, async (context) => {
