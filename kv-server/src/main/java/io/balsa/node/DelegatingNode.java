@@ -42,6 +42,11 @@ public class DelegatingNode implements Node {
     }
 
     @Override
+    public void submitTogether(Runnable submissions) {
+        node.submitTogether(submissions);
+    }
+
+    @Override
     public NodeStatus status() {
         return node.status();
     }

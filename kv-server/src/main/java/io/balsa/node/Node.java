@@ -59,6 +59,14 @@ public interface Node {
      */
     void change(MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply);
 
+    /**
+     * Runs {@code submissions}, and passes their requests to the Raft loop as one input, so that they share a turn. They
+     * must not wait for a result.
+     */
+    default void submitTogether(Runnable submissions) {
+        submissions.run();
+    }
+
     /** Returns the server's status as of the last tick. */
     NodeStatus status();
 

@@ -43,9 +43,12 @@ final class Inbox {
         this.wake = wake;
     }
 
-    /** Queues a client request. Returns null on success, otherwise the reason for rejecting it. */
+    /**
+     * Queues {@code count} client requests as one input, which may exceed the limit if that has not been reached yet.
+     * Returns null on success, otherwise the reason for rejecting them.
+     */
     @Nullable
-    Refusal request(Input input) {
+    Refusal requests(Input input, int count) {
         boolean needsWakeUp;
         synchronized (this) {
             if (closed) {
@@ -54,7 +57,7 @@ final class Inbox {
             if (requests >= requestsMax) {
                 return Refusal.BUSY;
             }
-            requests++;
+            requests += count;
             needsWakeUp = add(input, NONE);
         }
         wakeIf(needsWakeUp);

@@ -5,6 +5,7 @@ import io.balsa.kv.Query;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.CorruptStoreException;
+import io.balsa.node.Gathering;
 import io.balsa.node.LockWait;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
@@ -52,6 +53,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     private final RaftLoop loop;
     private final ScheduledExecutorService thread;
     private final Inbox inbox;
+    private final Gathering<QueuedRequest<?>> requests = new Gathering<>(this::queue);
     private final StallGuard guard;
     private final Consumer<Throwable> onFailure;
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -264,7 +266,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     @Override
     public void write(WriteRequest request, Consumer<WriteResult> reply) {
-        submit(new QueuedRequest<>(
+        requests.add(new QueuedRequest<>(
                 request.timeoutMillis(),
                 QueuedRequest.WRITE,
                 reply,
@@ -273,7 +275,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     @Override
     public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
-        submit(new QueuedRequest<>(
+        requests.add(new QueuedRequest<>(
                 timeoutMillis,
                 ReadResult.Refused::new,
                 reply,
@@ -283,7 +285,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     @Override
     public void awaitLock(long lease, LockWait kind, long timeoutMillis, Consumer<ReadResult> reply) {
         int graceTicks = (int) (LOCK_WAIT_GRACE_MILLIS / Timeouts.TICK_MILLIS);
-        submit(new QueuedRequest<>(
+        requests.add(new QueuedRequest<>(
                 timeoutMillis + LOCK_WAIT_GRACE_MILLIS,
                 ReadResult.Refused::new,
                 reply,
@@ -292,7 +294,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     @Override
     public void transferLeadership(@Nullable NodeId target, Consumer<Boolean> reply) {
-        submit(new QueuedRequest<>(
+        requests.add(new QueuedRequest<>(
                 TRANSFER_MILLIS_MAX,
                 (reason, leader, term) -> false,
                 reply,
@@ -302,19 +304,25 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     @Override
     public void change(
             MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply) {
-        submit(new QueuedRequest<>(
+        requests.add(new QueuedRequest<>(
                 timeoutMillis,
                 QueuedRequest.CHANGE,
                 reply,
                 (ticks, then) -> loop.change(change, expectedRevision, ticks, then)));
     }
 
-    private void submit(QueuedRequest<?> request) {
-        Refusal refusal = guard.rejectsRequests() ? Refusal.NO_LEADER : inbox.request(unused -> request.run(turnNanos));
+    @Override
+    public void submitTogether(Runnable submissions) {
+        requests.gather(submissions);
+    }
+
+    private void queue(List<QueuedRequest<?>> batch) {
+        Input input = _ -> batch.forEach(request -> request.run(turnNanos));
+        Refusal refusal = guard.rejectsRequests() ? Refusal.NO_LEADER : inbox.requests(input, batch.size());
         if (refusal == null) {
-            guard.track(request);
+            batch.forEach(guard::track);
         } else {
-            request.fail(refusal, false, status());
+            batch.forEach(request -> request.fail(refusal, false, status()));
         }
     }
 

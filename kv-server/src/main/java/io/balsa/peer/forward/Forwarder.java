@@ -1,5 +1,6 @@
 package io.balsa.peer.forward;
 
+import io.balsa.node.Gathering;
 import io.balsa.node.Node;
 import io.balsa.node.NodeStatus;
 import io.balsa.node.PeerLink;
@@ -37,6 +38,7 @@ final class Forwarder {
     private final ScheduledExecutorService thread;
     private final StallGuard guard;
     private final Function<NodeId, @Nullable PeerLink> links;
+    private final Gathering<Call<?>> submissions = new Gathering<>(this::queue);
     private volatile boolean closed;
 
     // Guarded by this.
@@ -72,19 +74,28 @@ final class Forwarder {
     /** Queues the call for routing on the Raft thread. Callable from any thread. */
     void submit(Call<?> call) {
         call.trackWith(guard);
+        submissions.add(call);
+    }
+
+    /** Runs {@code calls}, and queues what they submit together, so that they share a frame. */
+    void submitTogether(Runnable calls) {
+        submissions.gather(calls);
+    }
+
+    private void queue(List<Call<?>> batch) {
         synchronized (this) {
             if (!closed) {
                 if (!submitted.isEmpty() && submitted.get(0).isCompleted()) {
                     submitted.removeIf(Call::isCompleted); // They have timed out, and no budget covers their memory.
                 }
-                submitted.add(call);
-                if (submitted.size() == 1) {
+                if (submitted.isEmpty()) {
                     thread.execute(this::route);
                 }
+                submitted.addAll(batch);
                 return;
             }
         }
-        call.reject(Refusal.STOPPING, node.status());
+        batch.forEach(call -> call.reject(Refusal.STOPPING, node.status()));
     }
 
     private synchronized List<Call<?>> takeSubmitted() {

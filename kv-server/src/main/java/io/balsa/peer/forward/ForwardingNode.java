@@ -72,6 +72,11 @@ public final class ForwardingNode extends DelegatingNode implements AutoCloseabl
     }
 
     @Override
+    public void submitTogether(Runnable submissions) {
+        forwarder.submitTogether(() -> node.submitTogether(submissions));
+    }
+
+    @Override
     public boolean forwards() {
         return true;
     }

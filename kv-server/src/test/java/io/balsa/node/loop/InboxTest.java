@@ -23,7 +23,7 @@ class InboxTest {
     void onlyTheFirstOfSeveralQueuedInputsWakesTheRaftLoop() {
         inbox.message(INPUT);
         assertThat(wakes).isEqualTo(1);
-        inbox.request(INPUT);
+        inbox.requests(INPUT, 1);
         inbox.report(INPUT);
         assertThat(wakes).isEqualTo(1);
         assertThat(inbox.take()).containsExactly(INPUT, INPUT, INPUT);
@@ -35,9 +35,9 @@ class InboxTest {
 
     @Test
     void inputArrivingDuringALoopIterationTriggersAnotherIteration() {
-        inbox.request(INPUT);
+        inbox.requests(INPUT, 1);
         assertThat(inbox.take()).hasSize(1);
-        inbox.request(INPUT);
+        inbox.requests(INPUT, 1);
         assertThat(wakes).isEqualTo(1);
         inbox.turnFinished(SETTLED);
         assertThat(wakes).isEqualTo(2);
@@ -47,12 +47,12 @@ class InboxTest {
     /** A tick takes what it finds, whoever was woken. */
     @Test
     void newInputWakesTheRaftLoopAfterAnIterationWithoutInputs() {
-        inbox.request(INPUT);
+        inbox.requests(INPUT, 1);
         assertThat(inbox.take()).hasSize(1);
         inbox.turnFinished(SETTLED);
         assertThat(inbox.take()).isEmpty();
         inbox.turnFinished(SETTLED);
-        inbox.request(INPUT);
+        inbox.requests(INPUT, 1);
         assertThat(wakes).isEqualTo(2);
     }
 
@@ -66,7 +66,7 @@ class InboxTest {
     void followerAckOfACommittedIndexReachesTheRaftLoopOnlyWithTheNextInput() {
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED);
         assertThat(wakes).isZero();
-        inbox.request(INPUT);
+        inbox.requests(INPUT, 1);
         assertThat(wakes).isEqualTo(1);
         assertThat(inbox.take()).containsExactly(ACKNOWLEDGEMENT, INPUT);
     }
@@ -85,7 +85,7 @@ class InboxTest {
         assertThat(wakes).isEqualTo(1);
         assertThat(inbox.take()).containsExactly(ACKNOWLEDGEMENT, ACKNOWLEDGEMENT);
         inbox.turnFinished(SETTLED);
-        inbox.request(INPUT);
+        inbox.requests(INPUT, 1);
         inbox.acknowledgement(ACKNOWLEDGEMENT, SETTLED);
         assertThat(wakes).isEqualTo(2);
         assertThat(inbox.take()).containsExactly(INPUT, ACKNOWLEDGEMENT);
@@ -126,11 +126,11 @@ class InboxTest {
 
     @Test
     void inputRejectedByAFullOrClosedInboxDoesNotWakeTheRaftLoop() {
-        inbox.request(INPUT);
-        inbox.request(INPUT);
-        assertThat(inbox.request(INPUT)).isEqualTo(Refusal.BUSY);
+        inbox.requests(INPUT, 1);
+        inbox.requests(INPUT, 1);
+        assertThat(inbox.requests(INPUT, 1)).isEqualTo(Refusal.BUSY);
         inbox.close();
-        assertThat(inbox.request(INPUT)).isEqualTo(Refusal.STOPPING);
+        assertThat(inbox.requests(INPUT, 1)).isEqualTo(Refusal.STOPPING);
         assertThat(inbox.message(INPUT)).isFalse();
         inbox.report(INPUT);
         assertThat(wakes).isEqualTo(1);

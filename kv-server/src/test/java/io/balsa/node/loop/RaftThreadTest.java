@@ -1,6 +1,7 @@
 package io.balsa.node.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.kv.Command;
@@ -21,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -132,6 +135,48 @@ final class RaftThreadTest {
 
     private static void pause(long millis) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    @Test
+    void requestsThatAreSubmittedTogetherShareATurnAlthoughOthersRunMeanwhile() {
+        startAndLead();
+        List<Integer> turnsAtReply = new CopyOnWriteArrayList<>();
+        thread.submitTogether(() -> {
+            write(_ -> turnsAtReply.add(turns.get()));
+            WriteResult other = get(CompletableFuture.supplyAsync(this::write).thenCompose(result -> result));
+            assertThat(other).isInstanceOf(WriteResult.Applied.class);
+            assertThat(turnsAtReply).isEmpty();
+            write(_ -> turnsAtReply.add(turns.get()));
+        });
+        await().until(() -> turnsAtReply.size() == 2);
+        assertThat(turnsAtReply).containsOnly(turnsAtReply.getFirst());
+    }
+
+    @Test
+    void requestsThatAreSubmittedTogetherCountSeparatelyAndAreRejectedTogether() throws InterruptedException {
+        startAndLead();
+        CompletableFuture<Void> go = block();
+        List<CompletableFuture<WriteResult>> admitted = new ArrayList<>();
+        List<CompletableFuture<WriteResult>> rejected = new ArrayList<>();
+        thread.submitTogether(() -> Stream.generate(this::write).limit(5).forEach(admitted::add));
+        thread.submitTogether(() -> Stream.generate(this::write).limit(2).forEach(rejected::add));
+        assertThat(rejected)
+                .extracting(result -> ((WriteResult.NotApplied) get(result)).reason())
+                .containsExactly(Refusal.BUSY, Refusal.BUSY);
+        go.complete(null);
+        assertThat(admitted).hasSize(5).allMatch(result -> get(result) instanceof WriteResult.Applied);
+    }
+
+    @Test
+    void requestIsSubmittedAlthoughTheRestOfItsBatchFails() {
+        startAndLead();
+        CompletableFuture<WriteResult> result = new CompletableFuture<>();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> thread.submitTogether(() -> {
+                    write(result::complete);
+                    throw new IllegalStateException();
+                }));
+        assertThat(get(result)).isInstanceOf(WriteResult.Applied.class);
     }
 
     /** What servers tell each other when they meet: the status of the last tick may be older than a change of the membership. */

@@ -97,6 +97,18 @@ final class ForwardingNodeTest {
     }
 
     @Test
+    void writesThatAreSubmittedTogetherShareAFrameEvenIfTheLoopRunsMeanwhile() {
+        leader.result = APPLIED;
+        node.submitTogether(() -> {
+            write(1, SMALL);
+            write(1, SMALL);
+        });
+        ticks(1);
+        assertThat(results).containsExactly(APPLIED, APPLIED);
+        assertThat(link.requestFrames).isEqualTo(1);
+    }
+
+    @Test
     void inFlightBytesAreBoundedAndSmallWritesBypassLargeOnes() {
         write(70, LARGE);
         assertThat(leader.writes).hasSize(2);

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the operations of a batch, each as a separate proposal or read. They are submitted to the node together, so
- * they usually share one iteration of the Raft loop and one commit. The batch starts on the event loop, and continues
+ * Executes the operations of a batch, each as a separate proposal or read. A round is one input of the Raft loop, so its
+ * operations usually share one commit. The batch starts on the event loop, and continues
  * there after the last result of each round.
  *
  * <p>A transaction that returns values gets a later round of its own, so that it can be skipped once the response is full.
@@ -93,6 +93,11 @@ final class Batch implements Runnable {
 
     private void startRound(long millis) {
         pending.set(1);
+        node.submitTogether(() -> submitRound(millis));
+        operationCompleted();
+    }
+
+    private void submitRound(long millis) {
         boolean hasWrite = false;
         for (; next < operations.size(); next++) {
             BatchOperation operation = operations.get(next);
@@ -109,7 +114,6 @@ final class Batch implements Runnable {
                 node.read(new Query.Get(operation.key), consistency, millis, new Get(operation));
             }
         }
-        operationCompleted();
     }
 
     private boolean needsOwnRound(Command.Txn txn) {
@@ -204,6 +208,11 @@ final class Batch implements Runnable {
         }
         areLeasesRefreshed = true;
         pending.set(1);
+        node.submitTogether(this::submitRenewals);
+        return pending.decrementAndGet() > 0;
+    }
+
+    private void submitRenewals() {
         for (BatchOperation operation : operations) {
             if (operation.write != null && operation.writeResult instanceof WriteResult.Applied applied) {
                 long lease = LeaseRefresh.leaseOf(operation.write, operation.hasIdempotencyKey(), applied, exchange);
@@ -212,7 +221,6 @@ final class Batch implements Runnable {
                 }
             }
         }
-        return pending.decrementAndGet() > 0;
     }
 
     /** A read that is skipped once the response is full. */
