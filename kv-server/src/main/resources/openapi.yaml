@@ -4469,8 +4469,8 @@ components:
           format: int64
           minimum: 0
           description: |
-            The maximum number of pipelined requests in flight per connection. Responses are sent in request order. Consecutive
-            reads run concurrently, as do consecutive key writes. Any other request waits for the preceding requests to finish.
+            The maximum number of pipelined requests in flight per connection. It is 1: each request waits for the response to
+            the preceding one.
         pageItems: {type: integer, format: int64, minimum: 0}
         pageItemsDefault: {type: integer, format: int64, minimum: 0}
         pageBytes: {type: integer, format: int64, minimum: 0}

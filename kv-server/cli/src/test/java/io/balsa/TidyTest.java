@@ -238,10 +238,10 @@ class TidyTest {
     }
 
     @Test
-    void onlyThreeClassesUseVertxInternals() {
+    void onlyTwoClassesUseVertxInternals() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*\\.(VertxInternals|VertxCodec|VertxHttp)(\\$.*)?")
+                .haveNameNotMatching(".*\\.(VertxInternals|VertxHttp)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.vertx..impl..", "io.vertx..internal..")

@@ -397,7 +397,6 @@ public final class Server implements AutoCloseable {
         closeStack.closeLater(() -> await(transport.close(), STOP_SECONDS_MAX));
         AddressUpdater addressUpdater = new AddressUpdater(raftThread, peers::movedTo);
         addressUpdater.recordOwnAddress(config.id());
-        http.serveWritesOn(transport.context());
         listeners.release(listeners.http());
         int httpPort = await(http.start(vertx, EVENT_LOOPS), START_SECONDS_MAX);
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
@@ -407,7 +406,7 @@ public final class Server implements AutoCloseable {
         raftThread.setLeaseClockPaused(false);
         vitals.start(
                 vertx,
-                new StallAlarm(vertx, config.id(), raftThread.stallGuard(), http.raftSlots(), transport.stallNotices()),
+                new StallAlarm(vertx, config.id(), raftThread.stallGuard(), transport.stallNotices()),
                 eventLoops());
         vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
             addressUpdater.record();

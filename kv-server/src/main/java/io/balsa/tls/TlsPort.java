@@ -139,8 +139,8 @@ public final class TlsPort implements AutoCloseable {
     }
 
     /**
-     * Prevents renegotiation, which exists only in TLS 1.2, by disabling all cipher suites. Renegotiation is unsafe
-     * here, because the connection may move to another event loop while a handshake thread still uses the old one. The
+     * Prevents renegotiation, which exists only in TLS 1.2, by disabling all cipher suites. A client could
+     * otherwise cause any number of handshakes, and change its certificate after it has been checked. The
      * JDK's own setting for rejecting it would affect the entire process.
      */
     private static void rejectRenegotiation(SSLEngine engine) {

@@ -45,7 +45,6 @@ import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
@@ -54,7 +53,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures HTTP handling within one process, using a real socket and the real API in front of a node that applies
- * writes immediately. One operation sends {@code pipelined} requests on one connection and reads all responses.
+ * writes immediately. One operation sends a request and reads its response.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -65,9 +64,6 @@ import org.openjdk.jmh.annotations.Warmup;
 public class HttpBenchmark {
     private static final int READ_BYTES = 1 << 16;
     private static final long WAIT_SECONDS = 20;
-
-    @Param({"1", "16"})
-    public int pipelined;
 
     private @Nullable Vertx vertx;
     private @Nullable Metrics metrics;
@@ -168,9 +164,9 @@ public class HttpBenchmark {
         String put = "PUT " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: " + value.length() + "\r\n\r\n"
                 + value;
         String get = "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
-        puts = put.repeat(pipelined).getBytes(StandardCharsets.US_ASCII);
+        puts = put.getBytes(StandardCharsets.US_ASCII);
         exchange(puts);
-        gets = get.repeat(pipelined).getBytes(StandardCharsets.US_ASCII);
+        gets = get.getBytes(StandardCharsets.US_ASCII);
     }
 
     @TearDown(Level.Trial)
@@ -200,6 +196,6 @@ public class HttpBenchmark {
         OutputStream out = open.getOutputStream();
         out.write(requests);
         InputStream in = open.getInputStream();
-        return ResponseCounter.read(in, answers, pipelined);
+        return ResponseReader.read(in, answers);
     }
 }

@@ -3,7 +3,6 @@ package io.balsa.base.platform;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Context;
@@ -11,27 +10,29 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.impl.buffer.VertxByteBufAllocator;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.impl.ConnectionBase;
 
 /**
  * The uses of Vert.x's internal API that the three ports share. Vert.x may change them in any release, so each method
- * states what it assumes. Only {@code http.VertxCodec} and {@code etcd.server.VertxHttp} have further ones.
+ * states what it assumes. Only {@code etcd.server.VertxHttp} has further ones.
  */
 public final class VertxInternals {
     private VertxInternals() {}
 
     public static Channel channel(NetSocket socket) {
-        return lastHandler(socket).channel();
+        return ((NetSocketInternal) socket).channelHandlerContext().channel();
     }
 
-    /** Returns the handler that Vert.x has put at the end of the socket's pipeline. */
-    public static ChannelHandlerContext lastHandler(NetSocket socket) {
-        return ((NetSocketInternal) socket).channelHandlerContext();
+    /** Returns the channel. For HTTP/1.1, its pipeline has a decoder and an encoder that extend Netty's. */
+    public static Channel channel(HttpConnection connection) {
+        return ((ConnectionBase) connection).channel();
     }
 
     /** Adds a handler directly before Vert.x's own, which is the last one of the pipeline. */
@@ -47,11 +48,6 @@ public final class VertxInternals {
     /** Wraps {@code bytes} without a copy. Writing the buffer does not release them. */
     public static Buffer buffer(ByteBuf bytes) {
         return BufferInternal.buffer(bytes);
-    }
-
-    /** Returns the bytes of {@code buffer}, without a copy. */
-    public static ByteBuf bytesOf(Buffer buffer) {
-        return ((BufferInternal) buffer).getByteBuf();
     }
 
     /** Returns a growable buffer that needs no release. */

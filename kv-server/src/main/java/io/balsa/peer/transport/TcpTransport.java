@@ -374,11 +374,6 @@ public final class TcpTransport implements Transport {
         return VertxInternals.eventLoop(context);
     }
 
-    /** Returns the Vert.x context of {@link #thread}, for serving client connections on Raft's event loop. */
-    public Context context() {
-        return context;
-    }
-
     /** Returns the HTTP URL in the peer's last hello, or null if none has arrived. Thread-safe. */
     public @Nullable String httpUrlOf(NodeId peer) {
         Hello hello = hellos.get(peer);

@@ -107,11 +107,6 @@ final class Admission {
         bytes.addAndGet(-size);
     }
 
-    /** Returns whether one more request without a body would be admitted. */
-    boolean hasCapacity() {
-        return requests.get() < requestsMax && bytes.get() <= bytesMax;
-    }
-
     int requests() {
         return requests.get();
     }

@@ -123,11 +123,6 @@ public final class Budgets {
         clients.release(client);
     }
 
-    /** Returns whether one more request without a body would be admitted. */
-    public boolean admitsRequests() {
-        return admission.hasCapacity();
-    }
-
     /** Returns whether over half of the request memory is in use, so that stalled uploads should time out sooner. */
     public boolean isRequestMemoryScarce() {
         return admission.bytes() > limits.inFlightBytesMax() / 2;

@@ -66,9 +66,9 @@ public final class SharedBodies {
         return body.duplicate();
     }
 
-    /** Returns whether this buffer came from {@link #hold}. */
+    /** Returns whether this buffer came from {@link #hold}, or wraps one that did. */
     public static boolean isShared(ByteBuf bytes) {
-        return bytes.unwrap() instanceof Body;
+        return bytes instanceof Body || (bytes.unwrap() != null && isShared(bytes.unwrap()));
     }
 
     private final class Body extends UnpooledDirectByteBuf {

@@ -68,7 +68,6 @@ public final class InProcessNode implements Node, AutoCloseable {
     private boolean holding;
     private volatile long writes;
     private long reads;
-    private volatile @Nullable Thread caller;
     private volatile @Nullable Refusal refusal;
     private volatile @Nullable Uncertainty uncertainty;
     private volatile @Nullable NodeId leader = OWN;
@@ -172,12 +171,6 @@ public final class InProcessNode implements Node, AutoCloseable {
         });
     }
 
-    /** Returns the thread that submitted the last read or write. */
-    @Nullable
-    Thread caller() {
-        return caller;
-    }
-
     /** Returns the number of commands submitted to this node. */
     public long writes() {
         run(() -> {});
@@ -214,7 +207,6 @@ public final class InProcessNode implements Node, AutoCloseable {
     }
 
     private void apply(ByteBuffer command, Consumer<WriteResult> reply) {
-        caller = Thread.currentThread();
         if (broken) {
             throw new IllegalStateException("the node is broken, as the test asked");
         }
@@ -262,7 +254,6 @@ public final class InProcessNode implements Node, AutoCloseable {
 
     @Override
     public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
-        caller = Thread.currentThread();
         if (broken) {
             throw new IllegalStateException("the node is broken, as the test asked");
         }

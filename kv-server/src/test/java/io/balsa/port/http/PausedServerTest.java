@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.balsa.port.http.server.HttpConfig;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
@@ -13,8 +15,10 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 final class PausedServerTest {
     @Test
-    void lockIsNotGrantedEvenIfTheConnectionCannotMoveToRaftsLoop() throws IOException {
-        try (TestServer server = new TestServer(TestServer.open(true, 1), null, HttpConfig.localhost(0), 1)) {
+    void lockIsNotGrantedToAClientThatHasLeft() throws IOException {
+        Vertx vertx =
+                Vertx.vertx(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(1));
+        try (TestServer server = new TestServer(vertx, HttpConfig.localhost(0), 1, null)) {
             assumeTrue(server.vertx.isNativeTransportEnabled(), "only epoll reports the end together with the data");
             Semaphore paused = new Semaphore(0);
             Semaphore resumed = new Semaphore(0);

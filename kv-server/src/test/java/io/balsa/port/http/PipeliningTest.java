@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.port.http.server.HttpConfig;
-import io.balsa.port.http.server.Limits;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +22,7 @@ class PipeliningTest {
 
     /** One event loop, so that a request that was sent later is read later, whatever its connection. */
     @RegisterExtension
-    private static final TestServer server = TestServer.withoutRaftLoop(HttpConfig.localhost(0), 1);
+    private static final TestServer server = new TestServer(HttpConfig.localhost(0), 1);
 
     private long writesBefore;
 
@@ -62,16 +64,16 @@ class PipeliningTest {
     }
 
     @Test
-    void pipelinedWritesRunConcurrentlyAndRespondInOrder() throws IOException {
+    void pipelinedWritesRunOneAtATimeAndRespondInOrder() throws IOException {
         try (RawConnection wire = wire()) {
             StringBuilder requests = new StringBuilder();
-            for (int i = 0; i < Limits.PIPELINED_REQUESTS_MAX; i++) {
+            for (int i = 0; i < 16; i++) {
                 requests.append(put("side/" + i, "x"));
             }
             wire.send(requests.toString());
-            assertThat(writes()).isEqualTo(Limits.PIPELINED_REQUESTS_MAX);
+            assertThat(writes()).isEqualTo(1);
             server.node.release();
-            for (int i = 0; i < Limits.PIPELINED_REQUESTS_MAX; i++) {
+            for (int i = 0; i < 16; i++) {
                 assertThat(wire.readResponse()).contains("\"key\":\"side/" + i + "\"");
             }
         }
@@ -84,58 +86,12 @@ class PipeliningTest {
                     + put("chain", "b", "If-None-Match: *\r\n")
                     + "DELETE /v1/kv/chain HTTP/1.1\r\n" + HOST + "\r\n"
                     + put("chain", "c", "If-None-Match: *\r\n"));
-            assertThat(writes()).isEqualTo(4);
+            assertThat(writes()).isEqualTo(1);
             server.node.release();
             assertThat(status(wire.readResponse())).isEqualTo(201);
             assertThat(status(wire.readResponse())).isEqualTo(412);
             assertThat(wire.readResponse()).contains("\"deleted\":1");
             assertThat(status(wire.readResponse())).isEqualTo(201);
-        }
-    }
-
-    /** One that names several revisions may take a second attempt. */
-    @Test
-    void pipelinedWriteWaitsForAnEarlierWriteWithSeveralIfMatchEtags() throws IOException {
-        try (RawConnection wire = wire()) {
-            server.node.release();
-            Matcher revision = Pattern.compile("\"modRevision\":(\\d+)")
-                    .matcher(wire.send(put("attempts", "a")).readResponse());
-            assertThat(revision.find()).isTrue();
-            server.node.hold();
-            wire.send(put("attempts", "b", "If-Match: \"1000000\", \"" + revision.group(1) + "\"\r\n")
-                    + put("attempts", "c"));
-            assertThat(writes()).isEqualTo(2);
-            server.node.release();
-            assertThat(status(wire.readResponse())).isEqualTo(200);
-            assertThat(status(wire.readResponse())).isEqualTo(200);
-            assertThat(wire.send(get("/v1/kv/attempts?raw")).readResponse()).endsWith("\r\n\r\nc");
-        }
-        assertThat(writes()).isEqualTo(4);
-    }
-
-    @Test
-    void pipelinedRequestsInFlightAreLimited() throws IOException {
-        int many = 3 * Limits.PIPELINED_REQUESTS_MAX;
-        try (RawConnection wire = wire()) {
-            StringBuilder requests = new StringBuilder();
-            for (int i = 0; i < many; i++) {
-                requests.append(put("many/" + i, "x".repeat(2_000)));
-            }
-            Thread sender = new Thread(() -> {
-                try {
-                    wire.send(requests.toString()); // More than the sockets hold: it ends when the server reads on.
-                } catch (IOException broken) {
-                    throw new AssertionError(broken);
-                }
-            });
-            sender.start();
-            await().untilAsserted(() -> assertThat(writes()).isEqualTo(Limits.PIPELINED_REQUESTS_MAX));
-            assertThat(writes()).isEqualTo(Limits.PIPELINED_REQUESTS_MAX);
-            server.node.release();
-            for (int i = 0; i < many; i++) {
-                assertThat(wire.readResponse()).contains("\"key\":\"many/" + i + "\"");
-            }
-            assertThat(writes()).isEqualTo(many);
         }
     }
 
@@ -215,7 +171,7 @@ class PipeliningTest {
     void rejectionKeepsItsPositionAmongPipelinedResponses() throws IOException {
         try (RawConnection wire = wire()) {
             wire.send(put("refusal/1", "x") + put("refusal/2?ttl=1", "x") + put("refusal/3", "x"));
-            assertThat(writes()).isEqualTo(2);
+            assertThat(writes()).isEqualTo(1);
             server.node.release();
             assertThat(status(wire.readResponse())).isEqualTo(201);
             assertThat(status(wire.readResponse())).isEqualTo(400);
@@ -246,7 +202,7 @@ class PipeliningTest {
     void requestsAfterConnectionCloseAreIgnored() throws IOException {
         try (RawConnection wire = wire()) {
             wire.send(put("last/1", "x") + put("last/2", "x", "Connection: close\r\n") + put("last/3", "x"));
-            assertThat(writes()).isEqualTo(2);
+            assertThat(writes()).isEqualTo(1);
             server.node.release();
             assertThat(wire.readResponse()).contains("\"key\":\"last/1\"");
             assertThat(wire.readResponse()).contains("\"key\":\"last/2\"").containsIgnoringCase("connection: close");
@@ -260,14 +216,53 @@ class PipeliningTest {
         try (RawConnection wire = wire()) {
             wire.send(
                     put("gone/1", "x") + put("gone/2", "x") + get("/v1/kv/gone/1") + "PUT /v1/kv/gone/3 HTTP/1.1\r\n");
-            assertThat(writes()).isEqualTo(2);
+            assertThat(writes()).isEqualTo(1);
         }
         server.node.release();
         await().untilAsserted(() -> assertThat(server.metrics.scrape(null).text())
                 .contains("balsa_http_in_flight_requests 0.0")
                 .contains("balsa_http_in_flight_bytes 0.0")
                 .contains("balsa_http_connections 0.0"));
-        assertThat(writes()).isEqualTo(2);
-        assertThat(server.get("/v1/kv/gone/2?raw").text()).isEqualTo("x");
+        try (RawConnection wire = wire()) {
+            assertThat(wire.send(get("/v1/kv/gone/1?raw")).readResponse()).endsWith("\r\n\r\nx");
+            assertThat(status(wire.send(get("/v1/kv/gone/3")).readResponse())).isEqualTo(404);
+        }
+    }
+
+    /** No budget counts them, so they must stay in the socket. */
+    @Test
+    void requestsBehindAWaitingOneAreNotRead() throws IOException {
+        ByteBuffer requests =
+                ByteBuffer.wrap(TestServer.utf8(put("behind", "x".repeat(8_000)).repeat(4_000)));
+        try (SocketChannel client = SocketChannel.open()) {
+            client.setOption(StandardSocketOptions.SO_SNDBUF, 16 << 10);
+            client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port));
+            client.configureBlocking(false);
+            for (int i = 0; i < 200; i++) {
+                client.write(requests);
+                assertThat(writes()).isEqualTo(1);
+            }
+            client.setOption(StandardSocketOptions.SO_LINGER, 0);
+        }
+        assertThat(requests.position()).isLessThan(1 << 20);
+        server.node.release();
+        await().untilAsserted(
+                        () -> assertThat(server.metrics.scrape(null).text()).contains("balsa_http_connections 0.0"));
+    }
+
+    @Test
+    void foldedHeaderIsFoundAfterABodyWhoseOwnLinesAreIndented() throws IOException {
+        server.node.release();
+        String chunked = "PUT /v1/kv/indented HTTP/1.1\r\n" + HOST + "Transfer-Encoding: chunked\r\n\r\n"
+                + "8\r\n\n\r\n a\n b\r\n0\r\n\r\n";
+        for (String first : new String[] {put("indented", "\n\r\n a\n b"), chunked}) {
+            try (RawConnection wire = wire()) {
+                wire.send(first + get("/v1/kv/indented?raw") + first + put("folded", "x", "X: a\r\n b\r\n"));
+                assertThat(status(wire.readResponse())).isBetween(200, 201);
+                assertThat(wire.readResponse()).endsWith("\r\n\r\n\n\r\n a\n b");
+                assertThat(status(wire.readResponse())).isEqualTo(200);
+                assertThat(wire.readResponse()).startsWith("HTTP/1.1 400 ").contains("folded");
+            }
+        }
     }
 }

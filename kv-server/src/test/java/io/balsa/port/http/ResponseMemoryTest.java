@@ -27,7 +27,7 @@ final class ResponseMemoryTest {
     private static final long RESPONSE_BYTES = 6 << 20;
 
     @RegisterExtension
-    static final TestServer server = TestServer.withoutRaftLoop(
+    static final TestServer server = new TestServer(
             new HttpConfig(
                     "127.0.0.1",
                     0,

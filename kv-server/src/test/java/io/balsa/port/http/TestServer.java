@@ -20,7 +20,6 @@ import io.balsa.report.metrics.Metrics;
 import io.balsa.report.metrics.StoreSizes;
 import io.balsa.report.metrics.StoreView;
 import io.balsa.tls.TlsPort;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -67,8 +66,6 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
     public final AtomicLong turnAgeMillis = new AtomicLong();
     volatile boolean isOpeningPort;
     public volatile Vitals vitals = Vitals.INITIAL;
-    /** A stand-in for Raft's event loop, or null if write connections are not moved to it. */
-    final @Nullable Context raft;
 
     public final Path auditFile = newAuditFile();
 
@@ -109,27 +106,18 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
 
     /** @param tls the TLS settings, or null for plain HTTP */
     TestServer(HttpConfig config, int instances, boolean nativeSockets, @Nullable TlsPort tls) {
-        this(open(nativeSockets, 2), open(nativeSockets, 1).getOrCreateContext(), config, instances, tls);
+        this(
+                Vertx.vertx(new VertxOptions()
+                        .setPreferNativeTransport(nativeSockets)
+                        .setEventLoopPoolSize(2)),
+                config,
+                instances,
+                tls);
     }
 
-    /** Creates a server whose connections stay on the event loops that accepted them. */
-    static TestServer withoutRaftLoop(HttpConfig config, int instances) {
-        return new TestServer(open(true, 2), null, config, instances);
-    }
-
-    static Vertx open(boolean nativeSockets, int eventLoops) {
-        return Vertx.vertx(
-                new VertxOptions().setPreferNativeTransport(nativeSockets).setEventLoopPoolSize(eventLoops));
-    }
-
-    /** Takes ownership of {@code vertx} and of the Vert.x instance of {@code raft}. */
-    TestServer(Vertx vertx, @Nullable Context raft, HttpConfig config, int instances) {
-        this(vertx, raft, config, instances, null);
-    }
-
-    private TestServer(Vertx vertx, @Nullable Context raft, HttpConfig config, int instances, @Nullable TlsPort tls) {
+    /** Takes ownership of {@code vertx}. */
+    TestServer(Vertx vertx, HttpConfig config, int instances, @Nullable TlsPort tls) {
         this.vertx = vertx;
-        this.raft = raft;
         metrics.raft().node(node::status);
         Api service = new Api(
                 new ClusterView(
@@ -174,9 +162,6 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
             permissions.putAll(routes.permissions());
         });
         api.useAuditLog(audit);
-        if (raft != null) {
-            api.serveWritesOn(raft);
-        }
         if (tls != null) {
             api.useTls(tls);
         }
@@ -324,13 +309,9 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 : path.startsWith("/v1/cluster/elections/") ? "/v1/cluster/elections/{term}" : path;
     }
 
-    /** Closes the listeners first, because they need Raft's event loop to close the connections that moved there. */
     @Override
     public void close() {
         resultOf(vertx.close());
-        if (raft != null) {
-            resultOf(raft.owner().close());
-        }
         node.close();
         metrics.close();
     }

@@ -2,7 +2,7 @@ package io.balsa.port.http.server;
 
 import io.balsa.benchmarks.jmh.Samples;
 import io.balsa.kv.KeyValue;
-import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +42,7 @@ public class JsonBenchmark {
     }
 
     @Benchmark
-    public Buffer render() {
+    public ByteBuffer render() {
         json.clear();
         json.beginObject();
         json.beginArray("items");
@@ -57,6 +57,6 @@ public class JsonBenchmark {
         }
         json.endArray();
         json.endObject();
-        return json.toBuffer();
+        return json.toBody();
     }
 }

@@ -65,7 +65,7 @@ public final class LimitService implements Service {
         json.field("idempotencyKeyBytes", IdempotencyKey.BYTES_MAX);
         json.field("idempotencyKeys", KvStateMachine.IDEMPOTENCY_RECORDS_MAX);
         json.field("idempotencyBytes", KvStateMachine.IDEMPOTENCY_BYTES_MAX);
-        json.field("pipelinedRequests", Limits.PIPELINED_REQUESTS_MAX);
+        json.field("pipelinedRequests", 1);
         json.field("pageItems", RangeService.PAGE_ITEMS_MAX);
         json.field("pageItemsDefault", RangeService.PAGE_ITEMS_DEFAULT);
         json.field("pageBytes", RangeService.PAGE_BYTES_MAX);

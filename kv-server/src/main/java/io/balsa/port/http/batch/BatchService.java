@@ -63,8 +63,7 @@ public final class BatchService implements Service {
         routes.post("/v1/batch", this::begin)
                 .requires(RoutePermission.WRITE)
                 .parameters(CONSISTENCY, TIMEOUT, Route.FORWARD)
-                .takesBody()
-                .writes();
+                .takesBody();
     }
 
     private void begin(Exchange exchange) {

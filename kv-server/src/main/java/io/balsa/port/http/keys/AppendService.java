@@ -44,7 +44,6 @@ public final class AppendService implements Service {
                 .parameters(TIMEOUT, LeaseParameters.TTL, LeaseParameters.LEASE, WRITE_ID, APPEND)
                 .takesBody()
                 .takesFence()
-                .writesInOrder()
                 .redirectsEarly(gateway::redirects);
     }
 

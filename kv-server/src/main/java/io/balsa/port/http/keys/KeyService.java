@@ -69,7 +69,6 @@ public final class KeyService implements Service {
                 .takesBody()
                 .takesFence()
                 .takesConditions()
-                .writesInOrder()
                 .redirectsEarly(gateway::redirects);
         routes.delete(KEY, this::delete)
                 .requires(RoutePermission.WRITE)
@@ -78,7 +77,6 @@ public final class KeyService implements Service {
                 .insteadOf("recurse", "to delete a prefix, use DELETE /v1/kv?prefix=PREFIX")
                 .takesFence()
                 .takesConditions()
-                .writesInOrder()
                 .redirectsEarly(gateway::redirects);
         routes.allowVariableInQuery(KEY);
     }
@@ -141,8 +139,7 @@ public final class KeyService implements Service {
 
     /**
      * Handles an {@code If-Match} with several revisions. A command can expect only one, so if an attempt fails and the
-     * key's actual revision is also listed, it is repeated with that revision. Pipelined requests wait, so that they
-     * cannot run between the attempts.
+     * key's actual revision is also listed, it is repeated with that revision.
      */
     private void writeIfAnyMatches(
             Exchange exchange, Key key, Function<Precondition, Command> command, Precondition first) {
@@ -151,7 +148,6 @@ public final class KeyService implements Service {
                     Problem.badRequest(
                             "If-Match must contain a single revision when it is combined with an Idempotency-Key or a writeId"));
         }
-        exchange.pausePipeline();
         Command attempt = command.apply(first);
         gateway.write(attempt, new KeyResponder(gateway, exchange, KeyWrite.of(key, attempt, false)) {
             @Override

@@ -91,7 +91,6 @@ public final class RangeService implements Service {
                 .requires(RoutePermission.WRITE)
                 .parameters(PREFIX, START, END, TIMEOUT, WRITE_ID)
                 .takesFence()
-                .writesInOrder()
                 .redirectsEarly(gateway::redirects);
     }
 

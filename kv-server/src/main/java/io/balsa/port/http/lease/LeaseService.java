@@ -43,12 +43,10 @@ public final class LeaseService implements Service {
                 .requires(RoutePermission.GRANT_LEASE)
                 .parameters(TIMEOUT)
                 .takesBody()
-                .writes()
                 .redirectsEarly(gateway::redirects);
         routes.post(LEASE + "/keepalive", this::keepAlive)
                 .requires(RoutePermission.CHANGE_LEASE)
                 .parameters(TIMEOUT)
-                .writes()
                 .redirectsEarly(gateway::redirects);
         routes.get(LEASES, this::list)
                 .requires(RoutePermission.READ_LEASE)
@@ -57,7 +55,6 @@ public final class LeaseService implements Service {
         routes.delete(LEASE, this::end)
                 .requires(RoutePermission.CHANGE_LEASE)
                 .parameters(TIMEOUT)
-                .writes()
                 .redirectsEarly(gateway::redirects);
     }
 

@@ -77,12 +77,10 @@ public final class LockService implements Service {
                 .requires(RoutePermission.LOCK)
                 .parameters(LockRequest.WAIT, LockRequest.QUEUE, TIMEOUT)
                 .takesBody()
-                .writes()
                 .redirectsEarly(gateway::redirects);
         routes.delete(LOCK, this::release)
                 .requires(RoutePermission.CHANGE_LEASE)
                 .parameters(FENCE, TIMEOUT)
-                .writes()
                 .redirectsEarly(gateway::redirects);
         routes.get(LOCK, this::get)
                 .requires(RoutePermission.READ_LOCK)

@@ -33,7 +33,6 @@ public final class StepDownService implements Service {
         routes.post("/v1/step-down", this::stepDown)
                 .requires(RoutePermission.CHANGE_LEASE)
                 .parameters(LockHistoryService.NAME, LockService.FENCE, LockRequest.WAIT, CommonParameters.TIMEOUT)
-                .writes()
                 .redirectsEarly(gateway::redirects);
     }
 

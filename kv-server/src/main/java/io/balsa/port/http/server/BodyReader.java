@@ -1,7 +1,7 @@
 package io.balsa.port.http.server;
 
 import io.balsa.port.admission.AdmittedRequest;
-import io.netty.buffer.ByteBuf;
+import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -38,13 +38,13 @@ final class BodyReader {
         }
         exchange.body = new BodyReader(exchange, bytesMax, what, sink);
         if (head.expectsContinue()) {
-            exchange.connection.sendContinue();
+            exchange.request().response().writeContinue();
         }
     }
 
     /** Appends the next chunk, or rejects the request if that exceeds a limit. */
-    void append(ByteBuf chunk) {
-        int size = chunk.readableBytes();
+    void append(Buffer chunk) {
+        int size = chunk.length();
         if (exchange.response().isCommitted()) {
             return;
         }
@@ -61,7 +61,7 @@ final class BodyReader {
             }
         }
         reserve(size);
-        chunk.getBytes(chunk.readerIndex(), body, length, size);
+        chunk.getBytes(body, length);
         length += size;
     }
 

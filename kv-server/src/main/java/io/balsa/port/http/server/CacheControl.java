@@ -1,7 +1,7 @@
 package io.balsa.port.http.server;
 
-import io.netty.handler.codec.http.HttpMethod;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 /**

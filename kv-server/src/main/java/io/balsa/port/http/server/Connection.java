@@ -4,456 +4,158 @@ import io.balsa.base.platform.VertxInternals;
 import io.balsa.port.admission.ClientBudget;
 import io.balsa.port.admission.LoopPacer;
 import io.balsa.port.admission.ResponseMemory;
+import io.balsa.port.admission.SharedBodies;
 import io.balsa.port.admission.StallTimeouts;
 import io.balsa.tls.PeerCertificate;
+import io.balsa.tls.TlsPort;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandler;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
-import io.netty.channel.ChannelOutboundInvoker;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpObject;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.util.ReferenceCountUtil;
-import io.vertx.core.Handler;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
 import java.net.InetSocketAddress;
-import java.util.ArrayDeque;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * One HTTP/1.1 connection, with pipelining (RFC 9112, 9.3.2). Consecutive reads run concurrently, and so do consecutive
- * key writes, which enter the Raft log in request order. Any other request waits until all earlier ones have their
- * responses. The effect is that of sequential execution, except that concurrent reads may observe the state out of
- * order. Responses are sent in request order.
- *
- * <p>Owned by one event loop. On its first write, the connection moves to Raft's event loop if a slot is free there.
- * That saves the thread handoffs for requests and responses, but the connection then pauses while Raft flushes its log.
+ * Applies the budgets to one of Vert.x's connections: it decides when the socket is read, counts the unsent responses,
+ * and closes the connection. Vert.x passes it one request at a time. Owned by one event loop.
  */
-final class Connection extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.http.Connection");
-
-    /**
-     * A connection can be moved to the event loop that runs Raft, which saves a thread handoff per request. A request
-     * whose body exceeds this size does not trigger the move, because parsing it on that loop would cost more than the
-     * handoff.
-     */
-    private static final int MOVING_BODY_BYTES_MAX = 256 << 10;
-
+final class Connection {
     final ConnectionTimeouts timeouts;
     final ClientBudget budget;
     /** Whether protected mode serves this client's address. */
     final boolean isAdmitted;
 
+    private final Dispatcher dispatcher;
     private final Channel channel;
-    /** The context of Vert.x's handler, at the end of the pipeline. */
-    private final ChannelHandlerContext socket;
+    private final RequestFilter filter = new RequestFilter(this);
 
-    /** The dispatcher of the event loop that owns this connection. */
-    private Dispatcher dispatcher;
-
-    /**
-     * The dispatcher of the event loop that runs Raft, once this connection has reserved one of that loop's limited
-     * connection slots; null before that.
-     */
-    private @Nullable Dispatcher slot;
-    /**
-     * Where responses are written. This is the channel, unless the connection has moved to the event loop that runs
-     * Raft. In that case it is a pipeline context that bypasses Vert.x's handler.
-     */
-    private ChannelOutboundInvoker out;
-
-    private final Handler<HttpObject> inputHandler = this::processOrQueue;
-    private final Runnable flushTask = this::flush;
-
-    /** The requests in flight, in arrival order. */
-    private final ArrayDeque<Exchange> inFlight = new ArrayDeque<>();
-    /** The decoded input that is not processed yet, starting with the request that has to wait. */
-    private final ArrayDeque<HttpObject> waiting = new ArrayDeque<>();
-
-    private Route.Kind kindInFlight = Route.Kind.OTHER;
-    /** The request whose body is being received, or null. */
-    private @Nullable Exchange arriving;
-    /** Whether the connection closes after a pending response. Further requests are dropped. */
-    private boolean closing;
+    /** The request whose response has not ended yet. */
+    private @Nullable Exchange current;
+    /** The decoded requests that Vert.x has not passed on yet. */
+    private int pipelined;
 
     private @Nullable PacedWrites paced;
+    private boolean isUploadPaused;
     /** Whether the client has closed its sending side, or the whole connection, which looks the same. */
     private boolean hasInputEnded;
 
-    private boolean hasReceivedRequest;
     private boolean shuttingDown;
-    private boolean resuming;
-    private boolean flushScheduled;
-    private boolean closed;
+    /** Whether the last response has been written. Further requests are dropped. */
+    private boolean closing;
 
-    /** Creates a connection. {@code socket} is the context of Vert.x's handler at the end of the pipeline. */
-    Connection(Dispatcher dispatcher, ChannelHandlerContext socket, ConnectionTimeouts timeouts, ClientBudget budget) {
+    Connection(Dispatcher dispatcher, Channel channel, ClientBudget budget) {
         this.dispatcher = dispatcher;
-        this.socket = socket;
-        this.channel = socket.channel();
-        this.out = channel;
-        this.timeouts = timeouts;
+        this.channel = channel;
         this.budget = budget;
+        this.timeouts = new ConnectionTimeouts(channel, dispatcher.server.config.limits());
         this.isAdmitted = dispatcher.server.protectedMode().admits(channel.remoteAddress(), channel.localAddress());
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext unused, Object message) {
-        HttpObject object = (HttpObject) message;
-        if (waiting.isEmpty()) {
-            VertxInternals.dispatch(dispatcher.context, object, inputHandler);
-        } else {
-            waiting.add(object);
+    /** Sets up the pipeline, before anything is read. */
+    void open() {
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        filter.addTo(channel);
+        TlsPort tls = dispatcher.server.tls();
+        if (tls != null) {
+            tls.accept(channel, _ -> filter.rejectPlaintext());
         }
     }
 
-    private void processOrQueue(HttpObject object) {
-        boolean isFirst = !hasReceivedRequest;
-        hasReceivedRequest = true;
-        Dispatcher other = object instanceof HttpRequest request ? reserveSlotFor(request) : null;
-        if (other != null
-                || (object instanceof HttpRequest request && (pauses(request) || (isFirst && defers(request))))
-                || !process(object)) {
-            waiting.add(object);
-            channel.config().setAutoRead(false);
-        } else if (arriving != null && channel.config().isAutoRead() && pauses(arriving.request())) {
-            channel.config().setAutoRead(false);
+    void requestDecoded() {
+        pipelined++;
+    }
+
+    /** Serves the next request, whose headers have arrived. */
+    void begin(HttpServerRequest request) {
+        pipelined--;
+        if (closing || isClosed()) {
+            return;
         }
-        if (other != null) {
-            moveTo(other);
-        }
-    }
-
-    /**
-     * Returns whether a write resumes after the current read, as it would after a move to Raft's event loop. If its client
-     * gave up during a pause of the server, the end of the input is known by then, and the client gets no lock.
-     */
-    private boolean defers(HttpRequest request) {
-        boolean isWrite = movesConnection(request);
-        if (isWrite) {
-            channel.eventLoop().execute(() -> VertxInternals.dispatch(dispatcher.context, this, Connection::resume));
-        }
-        return isWrite;
-    }
-
-    /** Returns whether the request's body has to wait for the {@link LoopPacer}. */
-    private boolean pauses(HttpRequest request) {
-        return slot == null
-                && !isRead(request)
-                && request.decoderResult().isSuccess()
-                && HttpUtil.getContentLength(request, 0L) > LoopPacer.SMALL_BODY_BYTES
-                && dispatcher.uploads.pauses(this::resumeUpload);
-    }
-
-    private void resumeUpload() {
-        if (slot == null) { // Otherwise, the connection has moved to Raft's event loop.
-            resume();
-        }
-    }
-
-    /**
-     * If this request should move the connection to Raft's event loop, reserves a slot there and returns that loop's
-     * dispatcher. Returns null if the connection stays.
-     */
-    private @Nullable Dispatcher reserveSlotFor(HttpRequest request) {
-        boolean idle = slot == null && inFlight.isEmpty() && !flushScheduled && !closing && hasSentAll();
-        return idle && !isInReserve() && movesConnection(request) ? dispatcher.reserveRaftSlot(channel) : null;
-    }
-
-    /** Returns whether the connection is above a limit, and so carries a single request. */
-    private boolean isInReserve() {
-        return budget.exceededLimit() != null;
-    }
-
-    private boolean hasSentAll() {
-        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-        return unsent != null && unsent.isEmpty() && (paced == null || paced.isEmpty());
-    }
-
-    private boolean movesConnection(HttpRequest request) {
-        if (isRead(request)
-                || request.decoderResult().isFailure()
-                || HttpUtil.getContentLength(request, 0L) > MOVING_BODY_BYTES_MAX) {
-            return false;
-        }
-        Resource resource = dispatcher.routes.find(request.uri());
-        Route route = resource == null ? null : resource.likelyRoute(request.method());
-        return route != null && route.movesConnection();
-    }
-
-    private static boolean isRead(HttpRequest request) {
-        return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
-    }
-
-    /** Moves the channel to another event loop. Vert.x's handler cannot move, so it is notified of a close instead. */
-    private void moveTo(Dispatcher other) {
-        dispatcher.detach(this);
-        slot = other;
-        out = channel.pipeline().context(this);
-        try {
-            ((ChannelInboundHandler) socket.handler()).channelInactive(socket);
-        } catch (Exception failure) {
-            throw new IllegalStateException("Vert.x failed to handle a closed connection", failure);
-        }
-        var unused = channel.deregister()
-                .addListener(left -> VertxInternals.eventLoop(other.context)
-                        .register(channel)
-                        .addListener(arrived -> {
-                            dispatcher = other;
-                            if (arrived.isSuccess()) {
-                                other.attach(this);
-                                VertxInternals.dispatch(other.context, this, Connection::resume);
-                            } else { // The channel closed between the two loops, so Netty fires no event.
-                                channel.pipeline().fireChannelInactive();
-                            }
-                        }));
-    }
-
-    /** Processes a request head or a body chunk. Returns false if the request must wait for earlier ones. */
-    private boolean process(HttpObject object) {
-        if (object instanceof HttpRequest request) {
-            Resource resource = dispatcher.routes.find(request.uri());
-            Route.Kind kind = kindOf(request, resource);
-            if (!inFlight.isEmpty() && !canRunConcurrently(kind)) {
-                return false;
-            }
-            if (!closing) {
-                kindInFlight = kind;
-                begin(request, resource);
-            }
-        } else if (object instanceof HttpContent content) {
-            processBody(content);
-        }
-        return true;
-    }
-
-    /**
-     * Returns whether a pipelined request of this kind may start before the connection's earlier requests have
-     * finished. Returns false while the server is at its request limit, so that the request waits instead of being
-     * rejected.
-     */
-    private boolean canRunConcurrently(Route.Kind kind) {
-        return kind != Route.Kind.OTHER
-                && kind == kindInFlight
-                && inFlight.size() < Limits.PIPELINED_REQUESTS_MAX
-                && dispatcher.server.budgets().admitsRequests();
-    }
-
-    private static Route.Kind kindOf(HttpRequest request, @Nullable Resource resource) {
-        if (request.decoderResult().isFailure() || request.headers().contains(HttpHeaderNames.EXPECT)) {
-            return Route.Kind.OTHER;
-        }
-        if (isRead(request)) {
-            return Route.Kind.READ;
-        }
-        Route route = resource == null ? null : resource.likelyRoute(request.method());
-        return route == null ? Route.Kind.OTHER : route.kind();
-    }
-
-    private void begin(HttpRequest request, @Nullable Resource resource) {
-        Exchange exchange = new Exchange(dispatcher, this, request, resource, System.nanoTime());
-        inFlight.add(exchange);
+        Exchange exchange = new Exchange(dispatcher, this, request);
+        current = exchange;
+        exchange.response().closesConnection = budget.exceededLimit() != null; // The reserve carries one request.
         if (request.decoderResult().isFailure()) {
-            exchange.arrived();
             dispatcher.handleInvalid(exchange);
             return;
         }
-        arriving = exchange;
-        if (!HttpUtil.isKeepAlive(request) || isInReserve()) {
-            exchange.response().closesConnection = true;
-            closing = true;
-        }
-        dispatcher.handle(exchange);
-    }
-
-    private void processBody(HttpContent content) {
-        Exchange exchange = arriving;
-        if (exchange == null || content.decoderResult().isFailure()) {
-            content.release();
-            if (exchange != null) {
-                close();
-            }
-            return;
-        }
-        if (content.content().isReadable()) {
-            exchange.acceptBodyChunk(content.content());
-        }
-        content.release();
-        if (content instanceof LastHttpContent) {
-            arriving = null;
-            exchange.arrived();
-            if (exchange.response().closesConnection && exchange.response().isSent()) {
-                closeWhenSent();
-            }
-        } else if (exchange.response().closesConnection
-                && exchange.response().isSent()
-                && channel.config().isAutoRead()) {
-            // A rejected upload gets one read per pass of the event loop, so that it delays others little.
-            channel.config().setAutoRead(false);
-            channel.eventLoop().execute(this::resume);
-        }
-    }
-
-    /** Returns the streaming response that is being sent, or null if there is none. */
-    private @Nullable ResponseStream activeStream() {
-        Exchange first = inFlight.peek();
-        return first == null ? null : first.response().stream();
-    }
-
-    /** Returns whether a stream is being sent that protected mode would reject, as after {@code balsa access off}. */
-    boolean hasRejectedStream() {
-        return !shuttingDown && activeStream() != null && inFlight.element().rejection() != null;
-    }
-
-    /** Delays further requests until all requests in flight have their responses. */
-    void holdBackOthers() {
-        kindInFlight = Route.Kind.OTHER;
-    }
-
-    /** Sends 100 Continue. The request that expects it is the only one in flight. */
-    void sendContinue() {
-        write(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
-    }
-
-    /** Called when a response is ready. Sends the ready responses in request order, and resumes waiting requests. */
-    void onResponseReady(Exchange exchange) {
-        closing |= exchange.response().closesConnection;
-        Exchange first = inFlight.peek();
-        while (first != null && first.response().isReady()) {
-            write(first.response().take());
-            ResponseStream stream = first.response().stream();
-            if (stream != null) {
-                dispatcher.context.runOnContext(nothing -> stream.begin());
-                return;
-            }
-            inFlight.remove();
-            closeIfLast(first);
-            first = inFlight.peek();
-        }
-        if (shuttingDown && first == null) {
-            closeWhenSent();
-        }
-        resume();
-    }
-
-    /** Called when the last chunk of the streaming response has been written. */
-    void ended(Exchange exchange) {
-        inFlight.remove();
-        closeIfLast(exchange);
-        onResponseReady(exchange);
-    }
-
-    /**
-     * Closes the connection if this response requires it. If the request is still arriving, waits briefly first, so
-     * that the client can read the response.
-     */
-    private void closeIfLast(Exchange exchange) {
-        if (!exchange.response().closesConnection) {
-            return;
-        }
-        if (exchange.hasArrived()) {
-            closeWhenSent();
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        boolean isLarge = length != null && Long.parseLong(length) > LoopPacer.SMALL_BODY_BYTES;
+        request.handler(chunk -> received(exchange, chunk, isLarge)).endHandler(end -> arrived(exchange));
+        resumeReading();
+        if (isLarge && dispatcher.uploads.pauses(() -> resumeRequest(exchange))) {
+            request.pause();
+            isUploadPaused = true;
+            limitReading();
         } else {
-            var unused = channel.eventLoop().schedule(this::close, StallTimeouts.LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            dispatcher.handle(exchange);
+        }
+        closeIfDeserted();
+    }
+
+    private void resumeRequest(Exchange exchange) {
+        if (!isClosed()) {
+            dispatcher.handle(exchange);
+            resumeUpload();
+            exchange.request().resume();
         }
     }
 
-    /**
-     * Counts a large response body against the memory budget. Returns the buffer that the caller must send in its
-     * place, or null if it does not fit.
-     */
-    @Nullable
-    ByteBuf hold(ByteBuf content, boolean mayRetry) {
-        if (content.readableBytes() < ResponseMemory.LARGE_BYTES || closed) {
-            return content;
+    private void received(Exchange exchange, Buffer chunk, boolean isLarge) {
+        if (exchange.body != null) {
+            exchange.body.append(chunk);
         }
-        pace();
-        return dispatcher.bodies.hold(content, mayRetry);
-    }
-
-    private void pace() {
-        if (paced == null) {
-            paced = new PacedWrites(dispatcher.server.memory());
-            channel.pipeline().addBefore(Dispatcher.ENCODER, null, paced);
-        }
-    }
-
-    /** Returns whether the client has stopped reading responses that count against the memory budget. */
-    boolean pinsMemory() {
-        return paced != null
-                && (paced.holdsSharedBody(channel) || paced.hasBacklog())
-                && paced.stalledMillis() > StallTimeouts.SCARCE_MILLIS;
-    }
-
-    /** Rejects the request that is arriving if its client has stopped sending the body, and so frees its memory. */
-    void rejectStalledUpload(long nowMillis) {
-        BodyReader body = arriving == null || arriving.response().isCommitted() ? null : arriving.body;
-        if (body != null && timeouts.isUploadStalled(nowMillis)) {
-            body.refuse(Problem.of(Problem.BUSY, "the body stopped arriving while request memory is scarce")
-                    .asRetryable());
-        }
-    }
-
-    /** Writes a part of a response. All writes in one pass of the event loop share a flush. */
-    void write(HttpObject part) {
-        if (closed) {
-            ReferenceCountUtil.release(part);
+        if (isUploadPaused || !filter.isInBody()) {
             return;
         }
-        if (!channel.isWritable() && channel.isActive()) {
-            pace();
+        if (isLarge && dispatcher.uploads.pauses(this::resumeUpload)) {
+            isUploadPaused = true;
+        } else if (closing) {
+            // A rejected upload gets one read per pass of the event loop, so that it delays others little.
+            isUploadPaused = true;
+            channel.eventLoop().execute(this::resumeUpload);
         }
-        var unused = out.write(part, channel.voidPromise());
-        if (!flushScheduled) {
-            flushScheduled = true;
-            channel.eventLoop().execute(flushTask); // Runs after the tasks that are already queued.
+        limitReading();
+    }
+
+    private void arrived(Exchange exchange) {
+        if (closing) {
+            close();
+        } else if (exchange.body != null) {
+            // After the read. If the client gave up during a pause of the server, that is known then, and it gets no
+            // lock.
+            channel.eventLoop()
+                    .execute(() -> VertxInternals.dispatch(dispatcher.context, exchange.body, BodyReader::end));
         }
     }
 
-    private void flush() {
-        flushScheduled = false;
-        out.flush();
-        if (paced != null
-                && paced.hasBacklog()
-                && !channel.isWritable()
-                && dispatcher.server.memory().isExhausted()) {
-            abort();
+    /** Stops reading if a request has to wait. Vert.x alone would first read megabytes that no budget counts. */
+    void limitReading() {
+        if (pipelined > 0 || isUploadPaused) {
+            channel.config().setAutoRead(false);
         }
     }
 
-    private void resume() {
-        if (resuming) {
-            return;
-        }
-        resuming = true;
-        HttpObject next = waiting.poll();
-        while (next != null) {
-            if (!process(next)) {
-                waiting.addFirst(next);
-                break;
-            }
-            next = waiting.poll();
-        }
-        resuming = false;
-        if (waiting.isEmpty() && !channel.config().isAutoRead()) {
-            timeouts.readingResumed(dispatcher.nowMillis());
+    private void resumeUpload() {
+        isUploadPaused = false;
+        resumeReading();
+    }
+
+    private void resumeReading() {
+        if (pipelined == 0 && !isUploadPaused && !channel.config().isAutoRead()) {
+            timeouts.readingResumed();
             channel.config().setAutoRead(true);
         }
+    }
+
+    void inputEnded() {
+        hasInputEnded = true;
         closeIfDeserted();
     }
 
@@ -465,40 +167,129 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!hasInputEnded) {
             return;
         }
-        Exchange first = inFlight.peek();
-        if (first != null && first.waitsForEvents()) {
-            out.flush();
+        if (current != null && current.waitsForEvents()) {
             abort();
-        } else if (waiting.isEmpty() && (first == null || !first.hasArrived())) {
-            closeWhenSent();
+        } else if (closing || (pipelined == 0 && (current == null || filter.isInBody()))) {
+            close();
         }
-    }
-
-    /** Closes the connection once the requests in flight have their responses. Thread-safe. */
-    void shutDown() {
-        channel.eventLoop().execute(this::shutDownNow);
-    }
-
-    private void shutDownNow() {
-        shuttingDown = true;
-        closing = true;
-        if (inFlight.isEmpty()) {
-            closeWhenSent(); // The last answer may not have been flushed yet.
-            return;
-        }
-        ResponseStream stream = activeStream();
-        if (stream != null) {
-            stream.stopping();
-        }
-        endWaits();
     }
 
     /**
-     * Cancels the long waits of the requests in flight. Iterates over a copy, because a response modifies
-     * {@link #inFlight}.
+     * Counts a large response body against the memory budget. Returns the buffer that the caller must send in its
+     * place, or null if it does not fit.
      */
-    private void endWaits() {
-        List.copyOf(inFlight).forEach(Exchange::endWait);
+    @Nullable
+    ByteBuf hold(ByteBuf content, boolean mayRetry) {
+        if (content.readableBytes() < ResponseMemory.LARGE_BYTES || isClosed()) {
+            return content;
+        }
+        pace();
+        return dispatcher.bodies.hold(content, mayRetry);
+    }
+
+    private void pace() {
+        if (paced == null) {
+            paced = new PacedWrites(dispatcher.server.memory());
+            String encoder =
+                    channel.pipeline().context(HttpResponseEncoder.class).name();
+            channel.pipeline().addBefore(encoder, null, paced);
+        }
+    }
+
+    void beginStream() {
+        if (channel.pipeline().get(DeferredFlush.class) == null) {
+            VertxInternals.addBeforeVertx(channel, new DeferredFlush());
+        }
+    }
+
+    /** Passes a part of a response to {@code writer}, and releases it once it is sent. */
+    void write(ByteBuf content, Function<Buffer, Future<Void>> writer) {
+        if (!channel.isWritable() && !isClosed()) {
+            pace();
+        }
+        Future<Void> written = writer.apply(VertxInternals.buffer(content));
+        if (SharedBodies.isShared(content)) {
+            written.onComplete(sentOrFailed -> content.release());
+        }
+    }
+
+    /** Writes the last part of a response. Vert.x may begin the next request before this returns. */
+    void end(Exchange exchange, ByteBuf content) {
+        boolean isLast = exchange.response().closesConnection;
+        current = null;
+        closing = isLast;
+        write(content, exchange.request().response()::end);
+        if (isLast && exchange.request().isEnded()) {
+            close();
+        } else if (isLast) {
+            // Closing a socket with unread input resets it, and the client could lose the response.
+            var unused = channel.eventLoop().schedule(this::close, StallTimeouts.LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        closeIfDeserted();
+    }
+
+    /** Returns whether the client has stopped reading responses that count against the memory budget. */
+    boolean pinsMemory() {
+        return paced != null
+                && (paced.holdsSharedBody(channel) || paced.hasBacklog())
+                && paced.stalledMillis() > StallTimeouts.SCARCE_MILLIS;
+    }
+
+    /** Returns whether the responses that the client has not read exceed the limit per connection. */
+    boolean isFlooded() {
+        long pacedBytes = paced == null ? 0 : paced.queuedBytes();
+        return !channel.isWritable() && channel.bytesBeforeWritable() > Limits.UNREAD_RESPONSE_BYTES_MAX - pacedBytes;
+    }
+
+    /** Rejects the request that is arriving if its client has stopped sending the body, and so frees its memory. */
+    void rejectStalledUpload() {
+        BodyReader body = current == null || current.request().isEnded() ? null : current.body;
+        if (body != null && timeouts.isUploadStalled()) {
+            body.refuse(Problem.of(Problem.BUSY, "the body stopped arriving while request memory is scarce")
+                    .asRetryable());
+        }
+    }
+
+    /** Returns whether a stream is being sent that protected mode would reject, as after {@code balsa access off}. */
+    boolean hasRejectedStream() {
+        return !shuttingDown && current != null && current.response().stream() != null && current.rejection() != null;
+    }
+
+    /** Closes the connection once the current request has its response, and asks a stream or a long wait to end. */
+    void shutDown() {
+        shuttingDown = true;
+        Exchange exchange = current;
+        if (exchange == null) {
+            close();
+            return;
+        }
+        exchange.response().closesConnection = true;
+        ResponseStream stream = exchange.response().stream();
+        if (stream != null) {
+            stream.stopping();
+        }
+        exchange.endWait();
+    }
+
+    /** Releases the budget and the current request. Called when the channel has closed, for any reason. */
+    void closed() {
+        budget.close();
+        Exchange exchange = current;
+        if (exchange == null) {
+            return;
+        }
+        ResponseStream stream = exchange.response().stream();
+        if (stream != null) {
+            stream.abandon();
+        } else if (!exchange.request().isEnded()) {
+            exchange.response().abandon();
+        }
+        exchange.endWait();
+    }
+
+    /** Logs a client's mistake. {@code message} follows its host name. */
+    void warn(String message) {
+        dispatcher.server.log.warn(peerHost(), peerHost() + message);
     }
 
     /** Returns the client's host, for the log. */
@@ -520,104 +311,25 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return shuttingDown;
     }
 
-    /** Returns whether the responses that the client has not read exceed the limit per connection. */
-    boolean isFlooded() {
-        long pacedBytes = paced == null ? 0 : paced.queuedBytes();
-        return !channel.isWritable() && channel.bytesBeforeWritable() > Limits.UNREAD_RESPONSE_BYTES_MAX - pacedBytes;
-    }
-
     /** Returns whether the connection is open and its write buffer is not full. */
     boolean isWritable() {
-        return !closed && channel.isWritable();
+        return channel.isWritable();
     }
 
     boolean isClosed() {
-        return closed;
+        return !channel.isActive();
     }
 
+    /** Closes the connection when all that has been written is sent. */
     void close() {
-        var unused = out.close();
+        var unused = channel.close();
     }
 
     /** Closes the connection immediately, bypassing Vert.x's handler, which would wait for unsent data. */
     void abort() {
-        ChannelHandlerContext own = channel.pipeline().context(this);
-        var unused = own == null ? channel.close() : own.close();
-    }
-
-    private void closeWhenSent() {
-        var unused = out.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> close());
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext handler) {
-        if (closed) {
-            return;
+        ChannelHandlerContext own = channel.pipeline().context(filter);
+        if (own != null) { // Null once the channel has closed.
+            var unused = own.close();
         }
-        closed = true;
-        waiting.forEach(ReferenceCountUtil::release);
-        waiting.clear();
-        Exchange incomplete = arriving;
-        if (incomplete != null) {
-            incomplete.response().abandon();
-        }
-        for (Exchange exchange : inFlight) {
-            if (exchange.response().isReady()) {
-                ReferenceCountUtil.release(exchange.response().take());
-            }
-            ResponseStream stream = exchange.response().stream();
-            if (stream != null) {
-                stream.abandon();
-            }
-        }
-        endWaits();
-        if (slot == null) {
-            handler.fireChannelInactive();
-        }
-    }
-
-    /** Releases the connection's budget and slot. Called when the channel has closed, for any reason. */
-    void ended() {
-        dispatcher.disconnected(this);
-        if (slot != null) {
-            slot.server.raftSlots().release(channel);
-        }
-    }
-
-    @Override
-    public void channelReadComplete(ChannelHandlerContext handler) {
-        if (slot == null) {
-            handler.fireChannelReadComplete();
-        }
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext handler) {
-        ResponseStream stream = activeStream();
-        if (stream != null && channel.isWritable()) {
-            timeouts.resetStallTimer();
-            VertxInternals.dispatch(dispatcher.context, stream, ResponseStream::proceed);
-        }
-        if (slot == null) {
-            handler.fireChannelWritabilityChanged();
-        }
-    }
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext handler, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
-            hasInputEnded = true;
-            closeIfDeserted();
-        } else if (slot == null) {
-            handler.fireUserEventTriggered(event);
-        }
-    }
-
-    /** Closes the connection after an I/O or decoding error. */
-    @Override
-    public void exceptionCaught(ChannelHandlerContext handler, Throwable cause) {
-        // Logging an OutOfMemoryError, at any level, makes the server exit.
-        LOG.debug("connection failed", cause);
-        close();
     }
 }

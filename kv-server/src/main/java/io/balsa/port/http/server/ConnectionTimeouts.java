@@ -15,8 +15,8 @@ final class ConnectionTimeouts {
 
     private long lastReceivedMillis;
     private boolean inBody;
-    /** The number of requests that are waiting for the node to respond. */
-    private int waiting;
+    /** Whether a request is waiting for the node to respond. */
+    private boolean isWaiting;
 
     private long lastActivity;
     /** When the client stopped reading its responses, or negative while it reads them. */
@@ -24,53 +24,55 @@ final class ConnectionTimeouts {
     /** The connection is closed if the client reads nothing for this long. */
     private long stallMillisMax = StallTimeouts.RESPONSE_MILLIS;
 
-    ConnectionTimeouts(Channel channel, PortLimits limits, long nowMillis) {
+    ConnectionTimeouts(Channel channel, PortLimits limits) {
         this.channel = channel;
         this.limits = limits;
-        this.lastActivity = nowMillis;
+        this.lastActivity = nowMillis();
     }
 
     /** Records that part of a request has arrived. */
-    void arriving(boolean body, long nowMillis) {
+    void receiving() {
+        lastReceivedMillis = nowMillis();
         if (arrivingSince < 0) {
-            arrivingSince = nowMillis;
+            arrivingSince = lastReceivedMillis;
         }
-        inBody = body;
-        lastReceivedMillis = nowMillis;
+    }
+
+    void headReceived() {
+        inBody = true;
     }
 
     /** Restarts the upload stall timer after the server paused reading, which must not count against the client. */
-    void readingResumed(long nowMillis) {
-        lastReceivedMillis = nowMillis;
+    void readingResumed() {
+        lastReceivedMillis = nowMillis();
     }
 
     /**
      * Returns whether an upload has been idle for longer than the timeout that applies when request memory is scarce.
      */
-    boolean isUploadStalled(long nowMillis) {
-        return channel.config().isAutoRead() && nowMillis - lastReceivedMillis > StallTimeouts.SCARCE_MILLIS;
+    boolean isUploadStalled() {
+        return channel.config().isAutoRead() && nowMillis() - lastReceivedMillis > StallTimeouts.SCARCE_MILLIS;
     }
 
-    /** Records that a request has arrived completely. */
-    void arrived(long nowMillis) {
+    void requestReceived() {
         arrivingSince = -1;
         inBody = false;
-        lastActivity = nowMillis;
+        lastActivity = nowMillis();
     }
 
     /** Records that a request is waiting for the node, which suspends the idle and request timeouts. */
     void onWaitStarted() {
-        waiting++;
+        isWaiting = true;
     }
 
-    /** Records the response to a request that was counted by {@link #onWaitStarted}. */
-    void onWaitEnded(long nowMillis) {
-        waiting--;
-        lastActivity = nowMillis;
+    /** Records the response to a request that was announced by {@link #onWaitStarted}. */
+    void onWaitEnded() {
+        isWaiting = false;
+        lastActivity = nowMillis();
         if (arrivingSince >= 0) {
             // Restart the timeout of a partly received pipelined request, which the server did not read during the
             // wait.
-            arrivingSince = nowMillis;
+            arrivingSince = nowMillis();
         }
     }
 
@@ -84,7 +86,8 @@ final class ConnectionTimeouts {
     }
 
     /** Returns whether the stall, request or idle timeout has expired. Called periodically. */
-    boolean isExpired(long nowMillis) {
+    boolean isExpired() {
+        long nowMillis = nowMillis();
         if (channel.isWritable()) {
             stalledSince = -1;
         } else if (stalledSince < 0) {
@@ -92,7 +95,7 @@ final class ConnectionTimeouts {
         } else if (nowMillis - stalledSince > stallMillisMax) {
             return true;
         }
-        if (waiting > 0) {
+        if (isWaiting) {
             return false;
         }
         if (arrivingSince >= 0) {
@@ -100,5 +103,9 @@ final class ConnectionTimeouts {
             return nowMillis - arrivingSince > max;
         }
         return nowMillis - lastActivity > limits.idleMillisMax();
+    }
+
+    private static long nowMillis() {
+        return System.nanoTime() / 1_000_000;
     }
 }

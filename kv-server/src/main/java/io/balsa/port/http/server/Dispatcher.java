@@ -6,27 +6,20 @@ import io.balsa.port.admission.ExceededLimit;
 import io.balsa.port.admission.LoopPacer;
 import io.balsa.port.admission.SharedBodies;
 import io.balsa.report.metrics.HttpTimer;
-import io.balsa.tls.TlsPort;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.Http1ServerConfig;
-import io.vertx.core.net.NetSocket;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,8 +27,6 @@ import org.slf4j.LoggerFactory;
 
 /** Dispatches the requests of one event loop's connections to their {@link Route}s. Owned by that loop. */
 final class Dispatcher {
-    static final String ENCODER = "responseEncoder";
-
     /**
      * The {@code Connection} header of the Java client. Proxies replace it, or remove its first option or the
      * {@code Keep-Alive} header that this names, so the two headers show that the client is connected directly.
@@ -54,26 +45,19 @@ final class Dispatcher {
     /** The buffer that all JSON responses of this event loop reuse. */
     final JsonBuffer json = new JsonBuffer();
 
-    final HeaderValueCache headerValues = new HeaderValueCache();
+    final DateHeader date = new DateHeader();
     /** Times the requests that match no route. */
     final HttpTimer otherTimer;
 
-    /**
-     * The dispatcher of the event loop that runs Raft, to which connections can move. Null if there is no such
-     * dispatcher, or if this object is that dispatcher.
-     */
-    private final @Nullable Dispatcher raftDispatcher;
-
-    private final Set<Connection> connections = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<HttpConnection, Connection> connections = new IdentityHashMap<>();
 
     private boolean stopping;
     private @Nullable Promise<Void> whenEmpty;
 
-    Dispatcher(HttpServer server, Context context, @Nullable Dispatcher raftDispatcher) {
+    Dispatcher(HttpServer server, Context context) {
         this.server = server;
         this.vertx = context.owner();
         this.context = context;
-        this.raftDispatcher = raftDispatcher;
         this.routes = server.routes(context);
         this.replies = new ReplyQueue(context);
         this.uploads = new LoopPacer(vertx);
@@ -82,71 +66,36 @@ final class Dispatcher {
     }
 
     /** Sets up a newly accepted connection, or closes it if the server is stopping or even its reserve is full. */
-    void connected(NetSocket socket) {
-        ChannelHandlerContext last = VertxInternals.lastHandler(socket);
-        server.listening.discoverFrom(last.channel());
+    void connected(HttpConnection http) {
+        Channel channel = VertxInternals.channel(http);
+        server.listening.discoverFrom(channel);
         Runnable close = () -> {
-            var unused = last.close(); // Bypasses Vert.x's handler, which would wait for unsent data.
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            if (first != null) {
+                var unused = first.close(); // Bypasses the handlers that would wait for unsent data.
+            }
         };
-        ClientBudget budget =
-                stopping ? null : server.budgets().admitOrReserve(last.channel().remoteAddress(), close);
+        ClientBudget budget = stopping ? null : server.budgets().admitOrReserve(channel.remoteAddress(), close);
         if (budget == null) {
             close.run();
             return;
         }
         if (budget.exceededLimit() == null) {
-            server.listening.admitted(last.channel());
+            server.listening.admitted(channel);
         }
-        last.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        ConnectionTimeouts timeouts = new ConnectionTimeouts(last.channel(), server.config.limits(), nowMillis());
-
-        Connection connection = new Connection(this, last, timeouts, budget);
-        Http1ServerConfig decoding = new Http1ServerConfig()
-                .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
-                .setMaxHeaderSize(Limits.HEADER_BYTES_MAX)
-                .setMaxChunkSize(64 << 10);
-        last.pipeline()
-                .addBefore(
-                        last.name(),
-                        "requestDecoder",
-                        new StrictDecoder(decoding, timeouts, this::nowMillis, budget::tryEnlarge))
-                .addBefore(last.name(), ENCODER, VertxCodec.responseEncoder())
-                .addBefore(last.name(), "connection", connection);
-        TlsPort tls = server.tls();
-        if (tls != null) {
-            tls.accept(
-                    last.channel(), _ -> last.pipeline().addBefore("connection", "scheme", new WrongScheme.Marker()));
-        }
-        connections.add(connection);
-
-        last.channel().closeFuture().addListener(closed -> connection.ended());
-        socket.shutdownHandler(timeout -> connection.shutDown());
+        Connection connection = new Connection(this, channel, budget);
+        connections.put(http, connection);
+        http.closeHandler(closed -> {
+            connections.remove(http);
+            connection.closed();
+            completeIfEmpty();
+        });
+        connection.open();
     }
 
-    /**
-     * Reserves room for one more connection on the event loop that runs Raft, which serves only a limited number.
-     * Returns that loop's dispatcher, or null if there is no room.
-     */
-    @Nullable
-    Dispatcher reserveRaftSlot(Channel channel) {
-        return !stopping && raftDispatcher != null && server.raftSlots().tryReserve(channel) ? raftDispatcher : null;
-    }
-
-    void detach(Connection connection) {
-        connections.remove(connection);
-    }
-
-    void attach(Connection connection) {
-        connections.add(connection);
-        if (stopping) {
-            connection.shutDown();
-        }
-    }
-
-    void disconnected(Connection connection) {
-        connections.remove(connection);
-        connection.budget.close();
-        completeIfEmpty();
+    /** Receives each request from Vert.x, valid or not. */
+    void received(HttpServerRequest request) {
+        Objects.requireNonNull(connections.get(request.connection())).begin(request);
     }
 
     /**
@@ -154,40 +103,31 @@ final class Dispatcher {
      * while memory is scarce.
      */
     void sweep() {
-        long now = nowMillis();
-        List<Connection> expired = new ArrayList<>();
-        for (Connection connection : connections) {
-            if (connection.timeouts.isExpired(now) || (server.memory().isScarce() && connection.pinsMemory())) {
-                expired.add(connection);
+        boolean isRequestMemoryScarce = server.budgets().isRequestMemoryScarce();
+        // Vert.x reports a closed connection in a later task, so the map does not change meanwhile.
+        for (Connection connection : connections.values()) {
+            if (connection.timeouts.isExpired() || (server.memory().isScarce() && connection.pinsMemory())) {
+                connection.abort();
             } else if (connection.hasRejectedStream()) {
                 connection.shutDown();
+            } else if (isRequestMemoryScarce) {
+                connection.rejectStalledUpload();
             }
         }
-        for (Connection connection : expired) {
-            connection.abort();
-        }
-        if (server.budgets().isRequestMemoryScarce()) {
-            List.copyOf(connections).forEach(connection -> connection.rejectStalledUpload(now));
-        }
-    }
-
-    /** Rejects new requests from now on, except on routes that are served during shutdown. */
-    void stop() {
-        stopping = true;
     }
 
     /**
-     * Rejects new requests and closes each connection once its requests have completed, or after {@code secondsMax}.
-     * Completes when all connections are closed. Thread-safe.
+     * Rejects new requests, and closes each connection once its request has completed. Completes when all are closed,
+     * or after {@code secondsMax}. Vert.x's own shutdown would cut off responses that are not sent yet. Thread-safe.
      */
     Future<Void> shutDown(long secondsMax) {
         Promise<Void> empty = Promise.promise();
         context.runOnContext(nothing -> {
-            stop();
-            connections.forEach(Connection::shutDown);
+            stopping = true;
             whenEmpty = empty;
+            connections.values().forEach(Connection::shutDown);
             completeIfEmpty();
-            vertx.setTimer(secondsMax * 1_000, late -> List.copyOf(connections).forEach(Connection::close));
+            vertx.setTimer(secondsMax * 1_000, late -> empty.tryComplete());
         });
         return empty.future();
     }
@@ -195,8 +135,8 @@ final class Dispatcher {
     /** Closes all connections without responding. Thread-safe. */
     void abort() {
         context.runOnContext(nothing -> {
-            stop();
-            List.copyOf(connections).forEach(Connection::abort);
+            stopping = true;
+            connections.values().forEach(Connection::abort);
         });
     }
 
@@ -213,7 +153,6 @@ final class Dispatcher {
             return;
         }
         try {
-            checkVersion(exchange.request().protocolVersion());
             perform(exchange, route(exchange));
         } catch (Refused refused) {
             refuse(exchange, refused);
@@ -228,18 +167,9 @@ final class Dispatcher {
      */
     void refuse(Exchange exchange, Refused refused) {
         if (refused.delayMillis() > 0) {
-            exchange.pausePipeline();
             routes.after(refused.delayMillis(), () -> exchange.response().send(refused.problem()));
         } else {
             exchange.response().send(refused.problem());
-        }
-    }
-
-    /** Rejects any protocol other than HTTP/1.x. Later minor versions are treated as 1.1 (RFC 9110, 2.5). */
-    private static void checkVersion(HttpVersion version) {
-        if (version.majorVersion() != 1 || !version.protocolName().equals("HTTP")) {
-            throw new Refused(Problem.of(
-                    Problem.VERSION_NOT_SUPPORTED, "this server supports HTTP/1.1 and HTTP/1.0, not " + version));
         }
     }
 
@@ -259,7 +189,7 @@ final class Dispatcher {
     private Route route(Exchange exchange) {
         Route route;
         try {
-            route = exchange.route();
+            route = exchange.route(routes);
         } catch (Refused invalid) {
             checkReserve(exchange); // Clients take the rejection of an invalid request as a sign of a usable server.
             throw invalid;
@@ -280,17 +210,17 @@ final class Dispatcher {
         }
         if (exchange.hasRoute() && routes.hasPriorityInReserve(exchange)) {
             budget.keepInReserve();
-        } else if (isFromJavaClient(exchange.request().headers())) {
+        } else if (isFromJavaClient(exchange.request())) {
             budget.countRefusal();
             throw new Refused(Problem.tooManyConnections(exceeded));
         }
     }
 
     /** Returns whether a request comes directly from a Java client that has had a response, and so names its cluster. */
-    private static boolean isFromJavaClient(HttpHeaders headers) {
-        return JAVA_CLIENT.equals(headers.get(HttpHeaderNames.CONNECTION))
-                && headers.contains("Keep-Alive")
-                && headers.contains(RequestHead.CLUSTER);
+    private static boolean isFromJavaClient(HttpServerRequest request) {
+        return JAVA_CLIENT.equals(request.getHeader(HttpHeaders.CONNECTION))
+                && request.headers().contains("Keep-Alive")
+                && request.headers().contains(RequestHead.CLUSTER);
     }
 
     /** Rejects a request whose request line or headers cannot be decoded. */
@@ -307,21 +237,16 @@ final class Dispatcher {
                             Problem.HEADERS_TOO_LARGE,
                             "the request headers exceed the limit of " + Limits.HEADER_BYTES_MAX + " bytes")
                     .with("limit", Limits.HEADER_BYTES_MAX);
-        } else if (cause instanceof WrongScheme wrong) {
-            server.log.warn(exchange.connection.peerHost(), exchange.connection.peerHost() + wrong.logMessage());
-            problem = Problem.badRequest(String.valueOf(wrong.getMessage()));
+        } else if (cause instanceof Refused refused) {
+            problem = refused.problem();
         } else {
-            problem = Problem.badRequest("malformed HTTP/1.1 request: " + (cause == null ? "" : cause.getMessage()));
+            problem = Problem.malformed(String.valueOf(cause.getMessage()));
         }
         exchange.response().send(problem);
     }
 
-    long nowMillis() {
-        return System.nanoTime() / 1_000_000;
-    }
-
     /** Logs an unexpected exception, and returns the ID of the log entry for the error response. */
-    String logFailure(Throwable cause, HttpRequest request) {
+    String logFailure(Throwable cause, HttpServerRequest request) {
         String id = UUID.randomUUID().toString();
         log.error("{}: {} {} failed", id, request.method(), request.uri(), cause);
         return id;

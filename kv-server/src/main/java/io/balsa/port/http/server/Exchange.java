@@ -7,14 +7,15 @@ import io.balsa.port.admission.OverloadException;
 import io.balsa.port.admission.ProtectedMode;
 import io.balsa.port.admission.ResponseMemory;
 import io.balsa.tls.PeerCertificate;
-import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +25,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the event loop of its connection; only {@link #resume} and {@link #then} may be called by others.
  */
 public final class Exchange {
+    /** The start of an absolute URL, as clients send it to a proxy, which may have terminated TLS (RFC 9112, 3.2). */
+    private static final Pattern SITE = Pattern.compile("(?i)^https?://[^/?]+/?");
+
     final Connection connection;
     final Dispatcher dispatcher;
     private final AdmittedRequest admitted;
-    private final HttpRequest request;
-    private final Response response = new Response(this);
-    private final long startNanos;
+    private final HttpServerRequest request;
+    private final Response response;
+    private final long startNanos = System.nanoTime();
 
+    private final String target;
     private final int pathEnd;
 
     private @Nullable Resource resource;
@@ -58,35 +63,30 @@ public final class Exchange {
     private @Nullable Object subject;
     private @Nullable String user;
     boolean delegated;
-    private boolean arrived;
     /** Applies to this request alone, because a proxy may send those of other clients on the same connection. */
     private boolean hasProcessToken;
 
-    Exchange(
-            Dispatcher dispatcher,
-            Connection connection,
-            HttpRequest request,
-            @Nullable Resource resource,
-            long startNanos) {
+    Exchange(Dispatcher dispatcher, Connection connection, HttpServerRequest request) {
         this.dispatcher = dispatcher;
         this.connection = connection;
         this.admitted = connection.budget.newRequest();
         this.request = request;
-        this.resource = resource;
-        this.startNanos = startNanos;
-        int queryStart = request.uri().indexOf('?');
-        this.pathEnd = queryStart < 0 ? request.uri().length() : queryStart;
+        this.response = new Response(this, request);
+        String uri = request.uri();
+        this.target = uri.startsWith("/") ? uri : SITE.matcher(uri).replaceFirst("/");
+        int queryStart = target.indexOf('?');
+        this.pathEnd = queryStart < 0 ? target.length() : queryStart;
     }
 
-    /** Parses the headers and the query and finds the route. Throws {@link Refused} if the request is invalid. */
-    Route route() {
-        String target = request.uri();
-        RequestHead read = new RequestHead(request);
+    /** Validates the headers and the query and finds the route. Throws {@link Refused} if the request is invalid. */
+    Route route(Routes routes) {
+        RequestHead read = new RequestHead(request.headers(), request.version() == HttpVersion.HTTP_1_0);
         head = read;
         hasProcessToken = dispatcher.server.takeProcessToken(request.headers());
-        if (target.isEmpty() || target.charAt(0) != '/') {
+        if (!target.startsWith("/")) {
             throw new Refused(Problem.badRequest("the request target must be a path that begins with a slash"));
         }
+        resource = routes.find(target.substring(0, pathEnd));
         if (resource == null) {
             String advice = target.startsWith("/health")
                     ? "for a health check, use /readyz or /livez"
@@ -95,23 +95,22 @@ public final class Exchange {
         }
         Parameters given = Parameters.of(pathEnd == target.length() ? null : target.substring(pathEnd + 1));
         parameters = given;
-        boolean isPost = MethodOverride.isUsed(request.method(), given)
-                || request.method().equals(HttpMethod.POST);
+        HttpMethod method = MethodOverride.methodOf(request.method(), given);
         Resource selected = resource.select(given);
         resource = selected;
-        Route found = selected.route(request.method());
+        Route found = selected.route(method);
         if (found == null) {
             selected.requireVariable();
             String allowed = selected.allowed();
             response.header(Headers.ALLOW, allowed);
             throw new Refused(Problem.of(
-                    Problem.METHOD_NOT_ALLOWED,
-                    selected.template + " supports " + allowed + ", not " + request.method()));
+                    Problem.METHOD_NOT_ALLOWED, selected.template + " supports " + allowed + ", not " + method));
         }
         route = found;
         found.check(given, read);
-        String origin = read.origin();
-        if (isPost && CrossSiteGuard.rejectsPost(origin, read.contentType(), read.fetchSite(), read.host())) {
+        boolean isPost = request.method().equals(HttpMethod.POST) || given.has(MethodOverride.PARAMETER);
+        if (isPost && CrossSiteGuard.rejectsPost(read.origin(), read.contentType(), read.fetchSite(), read.host())) {
+            String origin = read.origin();
             throw new Refused(Problem.crossSite(origin == null ? "a web page" : origin));
         }
         return found;
@@ -154,36 +153,17 @@ public final class Exchange {
         return connection.peerCertificate();
     }
 
-    /** Accepts a chunk of the request body. The caller releases it. */
-    void acceptBodyChunk(ByteBuf piece) {
-        if (body != null) {
-            body.append(piece);
-        }
-    }
-
-    /** Called when the last byte of the request has arrived. */
-    void arrived() {
-        arrived = true;
-        if (body != null) {
-            body.end();
-        }
-    }
-
     boolean hasRoute() {
         return route != null;
     }
 
-    boolean hasArrived() {
-        return arrived;
-    }
-
-    HttpRequest request() {
+    HttpServerRequest request() {
         return request;
     }
 
     /** Returns the raw path and query. */
     public String target() {
-        return request.uri();
+        return target;
     }
 
     public Response response() {
@@ -242,7 +222,7 @@ public final class Exchange {
 
     void admit(int bodyBytes) {
         charge(AdmittedRequest::enter, bodyBytes);
-        int targetBytes = request.uri().length();
+        int targetBytes = target.length();
         if (targetBytes > Limits.UNCOUNTED_TARGET_BYTES) {
             charge(AdmittedRequest::addHeapBytes, 2 * targetBytes); // The target, and the keys decoded from it.
         }
@@ -290,11 +270,6 @@ public final class Exchange {
         }
     }
 
-    /** Prevents later pipelined requests on this connection from starting until this one completes. */
-    public void pausePipeline() {
-        connection.holdBackOthers();
-    }
-
     /**
      * Marks the request as a long wait, which no longer counts as in flight. Runs {@code cancelWait} when the client
      * disconnects or the server stops, or immediately if that has already happened.
@@ -302,8 +277,6 @@ public final class Exchange {
     public void beginLongWait(Runnable cancelWait) {
         delegate();
         admitted.leave();
-        // Hold back later pipelined requests: their responses would have to stay in memory until this wait ends.
-        pausePipeline();
         this.cancelWait = cancelWait;
         connection.closeIfDeserted();
         if (connection.isClosed() || connection.isShuttingDown()) {
@@ -386,7 +359,7 @@ public final class Exchange {
     /** Completes the request: releases its budget, records its latency and writes its audit entry. */
     void complete(int status) {
         if (delegated) {
-            connection.timeouts.onWaitEnded(dispatcher.nowMillis());
+            connection.timeouts.onWaitEnded();
         }
         admitted.leave();
         (route == null ? dispatcher.otherTimer : route.timer).record(status, System.nanoTime() - startNanos);

@@ -11,30 +11,29 @@ import io.balsa.port.admission.ResponseMemory;
 import io.balsa.report.audit.AuditLog;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.tls.TlsPort;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
+import io.vertx.core.MultiMap;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
-import io.vertx.core.net.NetServer;
-import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.shareddata.LocalMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves a {@link Service} over HTTP, on several event loops that share one port. Thread-safe. */
+/** Serves a {@link Service} with Vert.x's HTTP server, on several event loops that share one port. Thread-safe. */
 public final class HttpServer {
+    private static final Logger LOG = LoggerFactory.getLogger("io.balsa.http.HttpServer");
+
     private static final long SWEEP_MILLIS_MAX = 1_000;
     private static final long STOP_SECONDS = 10;
 
@@ -43,11 +42,10 @@ public final class HttpServer {
     final ListeningSocket listening;
 
     /** A rate-limited log for errors that clients may repeat. */
-    final QuietLog log = new QuietLog(LoggerFactory.getLogger("io.balsa.http.HttpServer"));
+    final QuietLog log = new QuietLog(LOG);
 
     private final Budgets budgets;
     private final Service service;
-    private final RaftSlots raftSlots = new RaftSlots();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     private volatile int port;
@@ -55,7 +53,6 @@ public final class HttpServer {
     private volatile @Nullable AuditLog audit;
     private volatile ProtectedMode protectedMode = ProtectedMode.OFF;
     private volatile boolean acceptsProcessToken;
-    private volatile @Nullable Dispatcher raftDispatcher;
 
     public HttpServer(HttpConfig config, Metrics metrics, Service service) {
         this(config, new Budgets(config.limits(), metrics), metrics, service);
@@ -102,17 +99,6 @@ public final class HttpServer {
         return routes;
     }
 
-    /** Makes connections move to Raft's event loop when they send a write request. Call before {@link #start}. */
-    public void serveWritesOn(Context raft) {
-        Dispatcher dispatcher = new Dispatcher(this, raft, null);
-        raft.runOnContext(nothing -> scheduleSweep(raft.owner(), dispatcher));
-        raftDispatcher = dispatcher;
-    }
-
-    public RaftSlots raftSlots() {
-        return raftSlots;
-    }
-
     /** Enables HTTPS. Call before {@link #start}. The caller closes {@code tls} after {@link #stop}. */
     public void useTls(TlsPort tls) {
         this.tls = tls;
@@ -134,10 +120,10 @@ public final class HttpServer {
     }
 
     /** Returns whether a request has the process token, and if so removes it, because it identifies no user. */
-    boolean takeProcessToken(HttpHeaders headers) {
-        boolean hasToken = acceptsProcessToken && ProcessToken.isIn(headers.get(HttpHeaderNames.AUTHORIZATION));
+    boolean takeProcessToken(MultiMap headers) {
+        boolean hasToken = acceptsProcessToken && ProcessToken.isIn(headers.get(HttpHeaders.AUTHORIZATION));
         if (hasToken) {
-            headers.remove(HttpHeaderNames.AUTHORIZATION);
+            headers.remove(HttpHeaders.AUTHORIZATION);
         }
         return hasToken;
     }
@@ -204,20 +190,10 @@ public final class HttpServer {
     public void abort() {
         var unused = listening.close();
         listeners.forEach(listener -> listener.dispatcher().abort());
-        Dispatcher raftLoop = raftDispatcher;
-        if (raftLoop != null) {
-            raftLoop.abort();
-        }
     }
 
     private Future<Void> drain() {
-        List<Future<Void>> stopped =
-                new ArrayList<>(listeners.stream().map(Listener::shutDown).toList());
-        Dispatcher raftLoop = raftDispatcher;
-        if (raftLoop != null) {
-            stopped.add(raftLoop.shutDown(STOP_SECONDS));
-        }
-        return Future.join(stopped).mapEmpty();
+        return Future.join(listeners.stream().map(Listener::shutDown).toList()).mapEmpty();
     }
 
     /**
@@ -241,20 +217,22 @@ public final class HttpServer {
         vertx.setPeriodic(period, timer -> dispatcher.sweep());
     }
 
-    private static NetServerOptions options() {
-        return new NetServerOptions().setTcpNoDelay(true).setAcceptBacklog(1024).setReuseAddress(true);
+    private static HttpServerOptions options() {
+        return new HttpServerOptions()
+                .setAcceptBacklog(1024)
+                .setHttp2ClearTextEnabled(false)
+                .setPerFrameWebSocketCompressionSupported(false)
+                .setPerMessageWebSocketCompressionSupported(false)
+                .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
+                .setMaxHeaderSize(Limits.HEADER_BYTES_MAX)
+                .setMaxChunkSize(64 << 10)
+                .setStrictThreadMode(true); // Otherwise Vert.x queues responses where no budget counts them.
     }
 
     /** One event loop's share of the connections. */
-    private record Listener(Context context, NetServer server, Dispatcher dispatcher) {
+    private record Listener(io.vertx.core.http.HttpServer server, Dispatcher dispatcher) {
         Future<Void> shutDown() {
-            Promise<Void> closed = Promise.promise();
-            // Stop on the event loop, so that connections that were just accepted are registered first.
-            context.runOnContext(nothing -> {
-                dispatcher.stop();
-                server.shutdown(STOP_SECONDS, TimeUnit.SECONDS).onComplete(closed);
-            });
-            return closed.future();
+            return dispatcher.shutDown(STOP_SECONDS).compose(drained -> server.close());
         }
     }
 
@@ -268,13 +246,19 @@ public final class HttpServer {
 
         @Override
         public Future<?> start() {
-            Dispatcher dispatcher = new Dispatcher(HttpServer.this, context, raftDispatcher);
-            NetServer server = vertx.createNetServer(options()).connectHandler(dispatcher::connected);
+            Dispatcher dispatcher = new Dispatcher(HttpServer.this, context);
             scheduleSweep(vertx, dispatcher);
-            return server.listen(address).map(bound -> {
-                recordPort(bound.actualPort());
-                return listeners.add(new Listener(context, server, dispatcher));
-            });
+            return vertx.createHttpServer(options())
+                    .connectionHandler(dispatcher::connected)
+                    .requestHandler(dispatcher::received)
+                    .invalidRequestHandler(dispatcher::received)
+                    // Logging an OutOfMemoryError, at any level, makes the server exit.
+                    .exceptionHandler(cause -> LOG.debug("connection failed", cause))
+                    .listen(address)
+                    .map(server -> {
+                        recordPort(server.actualPort());
+                        return listeners.add(new Listener(server, dispatcher));
+                    });
         }
     }
 }

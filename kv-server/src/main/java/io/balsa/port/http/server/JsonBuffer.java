@@ -1,11 +1,7 @@
 package io.balsa.port.http.server;
 
 import io.balsa.base.json.JsonFactories;
-import io.balsa.base.platform.VertxInternals;
 import io.balsa.client.internal.support.Utf8;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -60,21 +56,14 @@ public final class JsonBuffer {
         return copy.put(after.getBytes(StandardCharsets.US_ASCII)).flip();
     }
 
-    /** Returns a copy of the document, with a trailing newline for terminals. */
-    Buffer toBuffer() {
+    /**
+     * Returns the document, with a trailing newline for terminals. It is a copy, except that a large document keeps its
+     * array, which {@link #clear} does not reuse.
+     */
+    ByteBuffer toBody() {
         json.flush();
         bytes.write('\n');
-        return Buffer.buffer(bytes.size()).appendBytes(bytes.array(), 0, bytes.size());
-    }
-
-    /** Like {@link #toBuffer}, but shares the array of a large document, which {@link #clear} does not reuse. */
-    ByteBuf toBody() {
-        json.flush();
-        if (bytes.size() <= KEPT_BYTES_MAX) {
-            return VertxInternals.bytesOf(toBuffer());
-        }
-        bytes.write('\n');
-        return Unpooled.wrappedBuffer(bytes.array(), 0, bytes.size());
+        return ByteBuffer.wrap(bytes.size() <= KEPT_BYTES_MAX ? bytes.toByteArray() : bytes.array(), 0, bytes.size());
     }
 
     public void beginObject() {

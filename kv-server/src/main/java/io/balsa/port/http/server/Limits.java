@@ -14,18 +14,6 @@ public final class Limits {
     /** A longer request target counts toward the memory of requests in flight. */
     static final int UNCOUNTED_TARGET_BYTES = 2 << 10;
 
-    /**
-     * The limit on pipelined requests in flight per connection. Further ones are not read. Each takes about a megabyte
-     * at most.
-     */
-    public static final int PIPELINED_REQUESTS_MAX = 16;
-
-    /**
-     * The limit on connections served by Raft's event loop. The loop reads at most 1 MiB from each before it checks its
-     * other sockets and its timers, so together they cannot delay heartbeats for long.
-     */
-    public static final int CONNECTIONS_AT_RAFT_MAX = 16;
-
     /** The unread body of a rejected request is discarded up to this size; a larger one closes the connection. */
     static final int DISCARD_BYTES_MAX = 64 << 10;
     /** The connection is closed if its client leaves more response bytes than this unread. */

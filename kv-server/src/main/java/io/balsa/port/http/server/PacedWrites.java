@@ -40,10 +40,6 @@ final class PacedWrites extends ChannelDuplexHandler {
         this.memory = memory;
     }
 
-    boolean isEmpty() {
-        return queue.isEmpty();
-    }
-
     long queuedBytes() {
         return queuedBytes;
     }
@@ -76,6 +72,15 @@ final class PacedWrites extends ChannelDuplexHandler {
         queuedBytes += bytes.readableBytes();
         bytesAfterSharedBody = SharedBodies.isShared(bytes) ? 0 : bytesAfterSharedBody + bytes.readableBytes();
         drain(context);
+    }
+
+    /** Disconnects a client that leaves small responses unread while the memory is exhausted. */
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        context.flush();
+        if (hasBacklog() && !context.channel().isWritable() && memory.isExhausted()) {
+            var unused = context.close();
+        }
     }
 
     @Override

@@ -23,7 +23,7 @@ public final class Parameters {
     }
 
     /**
-     * Decodes a raw query. Netty's {@code QueryStringDecoder} would silently change keys: it ends at a {@code #}, and takes
+     * Decodes a raw query. Vert.x's {@code params()} would silently change keys: it ends at a {@code #}, and takes
      * {@code +} for a space.
      */
     static Parameters of(@Nullable String query) {

@@ -87,6 +87,10 @@ public record Problem(Code code, String detail, boolean retryable, List<Member> 
         return of(BAD_REQUEST, detail);
     }
 
+    static Problem malformed(String reason) {
+        return badRequest("malformed HTTP/1.1 request: " + reason);
+    }
+
     /** Returns the error for an exceeded size limit. {@code actual} is negative if the size is unknown. */
     public static Problem tooLarge(String what, long limit, long actual) {
         String sent = actual < 0 ? "" : " (actual size: " + actual + ")";

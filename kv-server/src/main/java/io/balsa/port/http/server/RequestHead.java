@@ -1,10 +1,8 @@
 package io.balsa.port.http.server;
 
 import io.balsa.port.admission.ProxyCredentials;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpVersion;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,20 +24,20 @@ public final class RequestHead {
     private static final CharSequence LAST_EVENT_ID = Headers.of("Last-Event-ID");
 
     private static final List<CharSequence> SINGLE =
-            List.of(AUTHORIZATION, CLUSTER, HttpHeaderNames.CONTENT_LENGTH, IDEMPOTENCY_KEY);
+            List.of(AUTHORIZATION, CLUSTER, HttpHeaders.CONTENT_LENGTH, IDEMPOTENCY_KEY);
     private static final List<CharSequence> RANGES = List.of(Headers.of("Range"), Headers.of("Content-Range"));
     private static final List<CharSequence> METHOD_OVERRIDES = Stream.of(
                     "X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override")
             .map(Headers::of)
             .toList();
 
-    private final HttpHeaders headers;
+    private final MultiMap headers;
     private final boolean isHttp10;
 
     /** Throws {@link Refused} if the headers are invalid. */
-    RequestHead(HttpRequest request) {
-        headers = request.headers();
-        isHttp10 = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+    RequestHead(MultiMap headers, boolean isHttp10) {
+        this.headers = headers;
+        this.isHttp10 = isHttp10;
         checkCounts();
         checkHost();
         checkValues();
@@ -47,8 +45,7 @@ public final class RequestHead {
 
     private void checkCounts() {
         int count = 0;
-        // size() counts only different names.
-        for (var all = headers.iteratorCharSequence(); all.hasNext(); all.next()) {
+        for (var _ : headers) { // size() counts only different names.
             count++;
         }
         if (count > Limits.HEADERS_MAX) {
@@ -70,7 +67,7 @@ public final class RequestHead {
 
     /** Also rejects characters that make parsers disagree on where the host name ends (RFC 9112, 3.2). */
     private void checkHost() {
-        List<String> hosts = all(HttpHeaderNames.HOST);
+        List<String> hosts = all(HttpHeaders.HOST);
         if (hosts.size() > 1 || (hosts.isEmpty() && !isHttp10)) {
             throw bad("a request must have exactly one Host header, not " + hosts.size());
         }
@@ -84,11 +81,11 @@ public final class RequestHead {
     }
 
     private void checkValues() {
-        String coding = joined(HttpHeaderNames.TRANSFER_ENCODING);
+        String coding = joined(HttpHeaders.TRANSFER_ENCODING);
         if (coding != null && !coding.equalsIgnoreCase("chunked")) {
             throw bad("Transfer-Encoding must be chunked, and may appear only once");
         }
-        for (String expectation : all(HttpHeaderNames.EXPECT)) {
+        for (String expectation : all(HttpHeaders.EXPECT)) {
             if (!expectation.equalsIgnoreCase("100-continue")) {
                 throw bad("the Expect header supports only 100-continue");
             }
@@ -106,11 +103,11 @@ public final class RequestHead {
     }
 
     public @Nullable String ifMatch() {
-        return joined(HttpHeaderNames.IF_MATCH);
+        return joined(HttpHeaders.IF_MATCH);
     }
 
     public @Nullable String ifNoneMatch() {
-        return joined(HttpHeaderNames.IF_NONE_MATCH);
+        return joined(HttpHeaders.IF_NONE_MATCH);
     }
 
     /** Returns {@code If-Fence}: the lock that the client believes it holds, as {@code NAME=FENCE}. */
@@ -139,12 +136,12 @@ public final class RequestHead {
     }
 
     public @Nullable String accept() {
-        return joined(HttpHeaderNames.ACCEPT);
+        return joined(HttpHeaders.ACCEPT);
     }
 
     @Nullable
     String host() {
-        return headers.get(HttpHeaderNames.HOST);
+        return headers.get(HttpHeaders.HOST);
     }
 
     boolean has(CharSequence name) {
@@ -153,7 +150,7 @@ public final class RequestHead {
 
     @Nullable
     String origin() {
-        return last(HttpHeaderNames.ORIGIN);
+        return last(HttpHeaders.ORIGIN);
     }
 
     /** Returns the {@code Sec-Fetch-Site} header that browsers send, such as {@code cross-site}. */
@@ -163,7 +160,7 @@ public final class RequestHead {
     }
 
     public @Nullable String contentType() {
-        return last(HttpHeaderNames.CONTENT_TYPE);
+        return last(HttpHeaders.CONTENT_TYPE);
     }
 
     /** Returns {@code Raft-Cluster}: the UUID of the cluster that the client expects. */
@@ -194,7 +191,7 @@ public final class RequestHead {
                 return name + " is not supported: a write applies to the complete value";
             }
         }
-        for (String coding : all(HttpHeaderNames.CONTENT_ENCODING)) {
+        for (String coding : all(HttpHeaders.CONTENT_ENCODING)) {
             if (!leavesBodyAsItIs(coding)) {
                 return "Content-Encoding is not supported: send the body uncompressed,"
                         + " or omit the header to store the compressed bytes";
@@ -222,17 +219,16 @@ public final class RequestHead {
     }
 
     boolean expectsContinue() {
-        return headers.contains(HttpHeaderNames.EXPECT)
-                && !isHttp10; // HTTP/1.0 has no 100 Continue (RFC 9110, 10.1.1).
+        return headers.contains(HttpHeaders.EXPECT) && !isHttp10; // HTTP/1.0 has no 100 Continue (RFC 9110, 10.1.1).
     }
 
     boolean isChunked() {
-        return headers.contains(HttpHeaderNames.TRANSFER_ENCODING);
+        return headers.contains(HttpHeaders.TRANSFER_ENCODING);
     }
 
     /** Returns the {@code Content-Length}, which the decoder has validated, or -1 if absent. */
     long contentLength() {
-        String length = headers.get(HttpHeaderNames.CONTENT_LENGTH);
+        String length = headers.get(HttpHeaders.CONTENT_LENGTH);
         return length == null ? -1 : Long.parseLong(length);
     }
 

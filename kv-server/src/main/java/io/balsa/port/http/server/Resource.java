@@ -1,6 +1,6 @@
 package io.balsa.port.http.server;
 
-import io.netty.handler.codec.http.HttpMethod;
+import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -63,12 +63,9 @@ final class Resource {
         return parameter;
     }
 
-    /**
-     * Returns whether the path, which ends at {@code end} of {@code uri}, matches the template. The prefix and the
-     * suffix may share a slash, in which case the variable is empty.
-     */
-    boolean matches(String uri, int end) {
-        return uri.startsWith(prefix) && uri.startsWith(suffix, end - suffix.length());
+    /** Returns whether the path matches. The prefix and the suffix may share a slash, which leaves the variable empty. */
+    boolean matches(String path) {
+        return path.startsWith(prefix) && path.endsWith(suffix);
     }
 
     /**
@@ -104,16 +101,6 @@ final class Resource {
             }
         }
         return null;
-    }
-
-    /**
-     * Returns the route that the request will probably take, before its query string is parsed. Use it only for
-     * decisions that do not depend on the query string.
-     */
-    @Nullable
-    Route likelyRoute(HttpMethod method) {
-        Route route = route(method);
-        return route == null && named != null ? named.route(method) : route;
     }
 
     /** Returns the value of the {@code Allow} header. */

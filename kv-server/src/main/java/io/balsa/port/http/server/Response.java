@@ -2,22 +2,21 @@ package io.balsa.port.http.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpVersion;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The response of an {@link Exchange}. Set its headers, then call one {@code send} method or {@code stream}. Owned by the event loop. */
 public final class Response {
     private final Exchange exchange;
-    private final MultiMap headers = VertxCodec.headers();
+    private final HttpServerRequest request;
+    private final MultiMap headers;
     boolean closesConnection;
     /** The error code, for the audit log. */
     @Nullable
@@ -25,15 +24,12 @@ public final class Response {
 
     private boolean readOnly;
     private boolean committed;
-    /** The built response, held until all earlier responses on the connection have been sent. */
-    private @Nullable HttpResponse pending;
-
-    private boolean sent;
-    private boolean streams;
     private @Nullable ResponseStream stream;
 
-    Response(Exchange exchange) {
+    Response(Exchange exchange, HttpServerRequest request) {
         this.exchange = exchange;
+        this.request = request;
+        this.headers = request.response().headers();
     }
 
     public void header(CharSequence name, CharSequence value) {
@@ -78,8 +74,8 @@ public final class Response {
     }
 
     private void send(int status, CharSequence contentType, ByteBuf content) {
-        boolean mayRetry = readOnly || exchange.request().method().equals(HttpMethod.GET);
-        ByteBuf held = committed || exchange.request().method().equals(HttpMethod.HEAD)
+        boolean mayRetry = readOnly || request.method().equals(HttpMethod.GET);
+        ByteBuf held = committed || request.method().equals(HttpMethod.HEAD)
                 ? Unpooled.EMPTY_BUFFER
                 : exchange.connection.hold(content, mayRetry);
         // If response memory is exhausted, only requests that were handed off for asynchronous execution get an error.
@@ -92,8 +88,8 @@ public final class Response {
                             : Problem.responseDropped(exchange.memory()));
         } else if (begin(status)) {
             header(HttpHeaders.CONTENT_TYPE, contentType);
-            header(HttpHeaders.CONTENT_LENGTH, exchange.dispatcher.headerValues.length(content.readableBytes()));
-            build(status, held == null ? content : held);
+            header(HttpHeaders.CONTENT_LENGTH, Integer.toString(content.readableBytes()));
+            end(status, held == null ? content : held);
         }
     }
 
@@ -117,7 +113,7 @@ public final class Response {
     /** Responds with 304, without a body or {@code Content-Length} (RFC 9110, 15.4.5). */
     public void sendNotModified() {
         if (begin(304)) {
-            build(304, Unpooled.EMPTY_BUFFER);
+            end(304, Unpooled.EMPTY_BUFFER);
         }
     }
 
@@ -130,36 +126,27 @@ public final class Response {
     }
 
     /**
-     * Responds with the chunks that {@code source} writes, as fast as the client reads them. No other request on the
-     * connection starts until the stream ends.
+     * Responds with the chunks that {@code source} writes, as fast as the client reads them.
      */
     public void stream(int status, CharSequence contentType, ResponseStream.Source source) {
         if (committed) {
             throw new IllegalStateException("a response was already sent");
         }
         exchange.delegate(); // The connection does not count as idle between chunks.
-        exchange.pausePipeline();
-        streams = true;
         header(HttpHeaders.CONTENT_TYPE, contentType);
-        if (exchange.request().method().equals(HttpMethod.HEAD)) {
+        header(Headers.CACHE_CONTROL, CacheControl.NO_STORE);
+        if (request.method().equals(HttpMethod.HEAD)) {
             source.closed();
             if (begin(status)) {
-                build(status, Unpooled.EMPTY_BUFFER);
+                end(status, Unpooled.EMPTY_BUFFER);
             }
             return;
         }
         committed = true;
         stream = new ResponseStream(exchange, source, status);
-        if (exchange.connection.isClosed()) {
-            stream.abandon();
-            return;
-        }
-        if (exchange.request().protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-            closesConnection = true; // Closing the connection marks the end of the body.
-        } else {
-            header(HttpHeaders.TRANSFER_ENCODING, HttpHeaders.CHUNKED);
-        }
-        build(status, Unpooled.EMPTY_BUFFER);
+        closesConnection |= request.version() == HttpVersion.HTTP_1_0; // Closing the connection ends the body.
+        completeHead(status);
+        stream.open();
     }
 
     @Nullable
@@ -167,42 +154,26 @@ public final class Response {
         return stream;
     }
 
-    private void build(int status, ByteBuf content) {
+    private void end(int status, ByteBuf content) {
         exchange.connection.budget.countBytes(content.readableBytes());
-        CharSequence cacheControl = streams
-                ? CacheControl.NO_STORE
-                : CacheControl.of(exchange.request().method(), status);
-        List<Routes.CommonHeader> common = exchange.dispatcher.routes.commonHeaders();
-        for (int i = 0; i < common.size(); i++) {
-            headers.set(common.get(i).name(), common.get(i).value().get());
+        completeHead(status);
+        exchange.connection.end(exchange, content);
+    }
+
+    private void completeHead(int status) {
+        request.response().setStatusCode(status);
+        for (Routes.CommonHeader common : exchange.dispatcher.routes.commonHeaders()) {
+            headers.set(common.name(), common.value().get());
         }
-        headers.set(Headers.DATE, exchange.dispatcher.headerValues.date());
-        if (cacheControl != null) {
+        headers.set(Headers.DATE, exchange.dispatcher.date.value());
+        CharSequence cacheControl = CacheControl.of(request.method(), status);
+        if (cacheControl != null && !headers.contains(Headers.CACHE_CONTROL)) {
             headers.set(Headers.CACHE_CONTROL, cacheControl);
         }
-        boolean isHttp10 = exchange.request().protocolVersion().equals(HttpVersion.HTTP_1_0);
         if (closesConnection) {
-            headers.set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-        } else if (isHttp10) {
-            headers.set(HttpHeaders.CONNECTION, HttpHeaders.KEEP_ALIVE);
+            // Set it last, because Vert.x would replace it for an HTTP/1.0 client that has asked for keep-alive.
+            request.response().headersEndHandler(end -> headers.set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE));
         }
-        HttpVersion version = isHttp10 ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1;
-        pending = stream == null
-                ? VertxCodec.response(version, status, headers, content)
-                : VertxCodec.responseHead(version, status, headers);
-        exchange.connection.onResponseReady(exchange);
-    }
-
-    /** Removes and returns the pending response, which for a {@link #stream} is only the head. */
-    HttpResponse take() {
-        HttpResponse built = Objects.requireNonNull(pending);
-        pending = null;
-        sent = stream == null;
-        return built;
-    }
-
-    boolean isSent() {
-        return sent;
     }
 
     boolean isCommitted() {
@@ -226,10 +197,5 @@ public final class Response {
         committed = true;
         exchange.complete(status);
         return true;
-    }
-
-    /** Returns whether the response is built and waiting to be written. */
-    boolean isReady() {
-        return pending != null;
     }
 }

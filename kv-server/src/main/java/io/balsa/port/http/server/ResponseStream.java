@@ -3,8 +3,7 @@ package io.balsa.port.http.server;
 import io.balsa.port.admission.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.LastHttpContent;
+import io.vertx.core.http.HttpServerResponse;
 import java.nio.ByteBuffer;
 
 /**
@@ -77,7 +76,7 @@ public final class ResponseStream {
             if (held == null) {
                 abort();
             } else {
-                connection.write(new DefaultHttpContent(held));
+                connection.write(held, exchange.request().response()::write);
             }
         }
     }
@@ -93,19 +92,24 @@ public final class ResponseStream {
             throw new IllegalStateException("the stream cannot be used before Source.proceed is called");
         }
         if (!ended) {
-            connection.write(LastHttpContent.EMPTY_LAST_CONTENT);
             close(status);
-            connection.ended(exchange);
+            connection.end(exchange, Unpooled.EMPTY_BUFFER);
         }
     }
 
-    /** Starts the source, after the response head has been written. */
-    void begin() {
-        started = true;
-        proceed();
-        if (connection.isShuttingDown()) {
-            stopping();
+    /** Sends the head of the response, and starts the source in a later task. */
+    void open() {
+        if (connection.isClosed()) {
+            abandon();
+            return;
         }
+        connection.beginStream();
+        HttpServerResponse response = exchange.request().response().drainHandler(drained -> {
+            connection.timeouts.resetStallTimer();
+            proceed();
+        });
+        connection.write(Unpooled.EMPTY_BUFFER, response::write); // writeHead would use chunks for HTTP/1.0 too.
+        exchange.dispatcher.context.runOnContext(nothing -> begin());
         connection.closeIfDeserted();
     }
 
@@ -113,7 +117,15 @@ public final class ResponseStream {
         return source.isDownload();
     }
 
-    void proceed() {
+    private void begin() {
+        started = true;
+        proceed();
+        if (connection.isShuttingDown()) {
+            stopping();
+        }
+    }
+
+    private void proceed() {
         if (isWritable()) {
             exchange.run(() -> source.proceed(this));
         }

@@ -1,7 +1,7 @@
 package io.balsa.port.http.server;
 
 import io.balsa.report.metrics.HttpTimer;
-import io.netty.handler.codec.http.HttpMethod;
+import io.vertx.core.http.HttpMethod;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,19 +13,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One method on one path, with its handler, accepted input and pipelining rule. A {@link Service} creates it through
+ * One method on one path, with its handler and accepted input. A {@link Service} creates it through
  * {@link Routes} and configures it during registration; it never changes afterwards.
  */
 public final class Route {
     /** Asks a follower to forward the request to the leader instead of redirecting it. */
     public static final Parameter FORWARD = new Parameter("forward");
-
-    /** Pipelined requests of the same kind run concurrently, except that {@code OTHER} requests run alone. */
-    enum Kind {
-        READ,
-        ORDERED_WRITE,
-        OTHER
-    }
 
     /** What a caller needs in order to use a route. The service defines the values, and its {@link Routes.Guard} enforces them. */
     public interface Permission {}
@@ -42,8 +35,6 @@ public final class Route {
     private final Map<String, String> alternatives = new HashMap<>();
     private List<Parameter> parameters = List.of();
     private List<Parameter> repeatable = List.of();
-    private Kind kind;
-    private boolean movesConnection;
     private boolean takesBody;
     private boolean takesFence;
     private boolean takesConditions;
@@ -57,7 +48,6 @@ public final class Route {
         this.resource = resource;
         this.handler = handler;
         this.timer = timer;
-        this.kind = method.equals(HttpMethod.GET) ? Kind.READ : Kind.OTHER;
     }
 
     /** Declares the required permission. This is mandatory if the routes have a guard. */
@@ -108,21 +98,6 @@ public final class Route {
         return this;
     }
 
-    /**
-     * Marks the route as a write. Connections that use it move to the Raft event loop; see
-     * {@link HttpServer#serveWritesOn}.
-     */
-    public Route writes() {
-        movesConnection = true;
-        return this;
-    }
-
-    /** Like {@link #writes}, but pipelined requests run concurrently. The handler must preserve their order. */
-    public Route writesInOrder() {
-        kind = Kind.ORDERED_WRITE;
-        return writes();
-    }
-
     /** Records requests to this route in the audit log. */
     public Route audited() {
         audited = true;
@@ -153,14 +128,6 @@ public final class Route {
     public Route redirectsEarly(Predicate<Exchange> redirect) {
         this.redirect = redirect;
         return parameters(FORWARD);
-    }
-
-    Kind kind() {
-        return kind;
-    }
-
-    boolean movesConnection() {
-        return movesConnection;
     }
 
     boolean isProbe() {

@@ -1,7 +1,7 @@
 package io.balsa.port.http.server;
 
 import io.balsa.report.metrics.Metrics;
-import io.netty.handler.codec.http.HttpMethod;
+import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -207,17 +207,14 @@ public final class Routes {
         }
     }
 
-    /** Returns the resource for the path of {@code uri}, ignoring the query, or null if there is none. */
+    /** Returns the resource for a raw path, or null if there is none. */
     @Nullable
-    Resource find(String uri) {
-        int queryStart = uri.indexOf('?');
-        int end = queryStart < 0 ? uri.length() : queryStart;
-        for (int i = 0; i < variable.size(); i++) {
-            Resource resource = variable.get(i);
-            if (resource.matches(uri, end)) {
+    Resource find(String path) {
+        for (Resource resource : variable) {
+            if (resource.matches(path)) {
                 return resource;
             }
         }
-        return constant.get(queryStart < 0 ? uri : uri.substring(0, queryStart));
+        return constant.get(path);
     }
 }

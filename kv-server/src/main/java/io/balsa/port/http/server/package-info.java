@@ -1,17 +1,16 @@
 /**
- * An HTTP/1.1 server that is independent of the API. An {@link io.balsa.port.http.server.HttpServer} serves a
+ * Routing, validation and budgets on Vert.x's HTTP/1.1 server, independent of the API. An {@link io.balsa.port.http.server.HttpServer} serves a
  * {@link io.balsa.port.http.server.Service}, which registers {@link io.balsa.port.http.server.Routes}.
  *
  * <p>Each request is an {@link io.balsa.port.http.server.Exchange} with a {@link io.balsa.port.http.server.Response}, handled on the event loop
  * of its connection:
  *
  * <pre>
- * bytes ─▶ StrictDecoder ─▶ Connection ─▶ Exchange.route ─▶ the route's handler ─▶ others, on any thread
- *          (folds, lengths)  (what may     (header, path,                                │
- *                             go on side    query: or 400,                               │ Exchange.resume
- *                             by side)      404, 405)                                    ▼
- * bytes ◀─ Connection ◀─ Response.send ◀─ JsonBuffer ◀─ what was given to resume ◀─ ReplyQueue
- *          (in order)
+ * Vert.x ─▶ Connection ─▶ Dispatcher ─▶ Exchange.route ─▶ the route's handler ─▶ others, on any thread
+ *           (budgets)     (reserve,     (headers, path,                                │
+ *                          shutdown)     query: or 400,                                │ Exchange.resume
+ *                                        404, 405)                                     ▼
+ * Vert.x ◀─ Connection ◀─ Response.send ◀─ JsonBuffer ◀─ what was given to resume ◀─ ReplyQueue
  * </pre>
  *
  * <ul>
@@ -21,7 +20,8 @@
  *   <li>Every buffer, connection and wait is bounded by {@link io.balsa.port.http.server.HttpConfig} or
  *       {@link io.balsa.port.http.server.Limits}.
  *   <li>Paths and queries are decoded from the raw bytes, because path normalization would merge different keys.
- *   <li>Only {@code VertxCodec} uses internal Vert.x classes directly.
+ *   <li>{@code RequestFilter}, {@code PacedWrites} and {@code DeferredFlush} are Netty handlers, for what Vert.x's API
+ *       does not offer.
  *   <li>{@code ReplyQueue} passes all replies of one Raft turn to an event loop with a single wake-up.
  * </ul>
  */

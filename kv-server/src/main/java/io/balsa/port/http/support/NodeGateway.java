@@ -58,9 +58,6 @@ public final class NodeGateway {
         Command fenced = FencingTokens.guard(exchange, command);
         Command keyed = id == null ? fenced : new Command.Idempotent(IdempotencyKeys.parse(id), fenced);
         ByteBuffer encoded = CommandCodec.encode(WriteIds.attach(WriteIds.of(exchange.parameters()), keyed));
-        if (exchange.wantsForwarding() || command.isBulk()) {
-            exchange.pausePipeline(); // A pipelined write could overtake this one.
-        }
         long since = id == null ? WriteRequest.NO_SINCE : exchange.head().idempotencySince();
         WriteRequest request = new WriteRequest(encoded, since, timeoutMillis);
         exchange.delegate();

@@ -31,7 +31,6 @@ public final class TxnService implements Service {
                 .parameters(TIMEOUT, WRITE_ID)
                 .takesBody()
                 .takesFence()
-                .writes()
                 .redirectsEarly(gateway::redirects);
     }
 

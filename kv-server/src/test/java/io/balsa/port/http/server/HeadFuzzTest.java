@@ -3,20 +3,35 @@ package io.balsa.port.http.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.fuzz.FuzzTest;
+import io.balsa.port.admission.ClientBudget;
+import io.balsa.report.metrics.Metrics;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.ReferenceCountUtil;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.http.Http1ServerConfig;
+import io.vertx.core.http.impl.http1.VertxHttpRequestDecoder;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** What arrives on a connection: the same requests wherever its packets end, and a head that is refused or makes sense. */
 final class HeadFuzzTest implements FuzzTest {
+    private static final Dispatcher DISPATCHER = new Dispatcher(
+            new HttpServer(HttpConfig.localhost(0), new Metrics(), routes -> {}),
+            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setUseDaemonThread(true))
+                    .getOrCreateContext());
+
     @Override
     public List<byte[]> examples() {
         return Stream.of(
@@ -38,14 +53,15 @@ final class HeadFuzzTest implements FuzzTest {
 
     /** All requests, in words, up to the first that is no HTTP. */
     private static String read(byte[] input, int partBytes) {
-        ConnectionTimeouts times = new ConnectionTimeouts(
-                new EmbeddedChannel(), HttpConfig.localhost(0).limits(), 0);
         Http1ServerConfig config = new Http1ServerConfig()
                 .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
                 .setMaxHeaderSize(Limits.HEADER_BYTES_MAX);
-        EmbeddedChannel channel = new EmbeddedChannel(new StrictDecoder(config, times, () -> 0, () -> true));
+        EmbeddedChannel channel = new EmbeddedChannel(new VertxHttpRequestDecoder(config));
+        channel.pipeline().addLast("handler", new ChannelInboundHandlerAdapter());
+        ClientBudget budget = Objects.requireNonNull(DISPATCHER.server.budgets().admit(new InetSocketAddress(0)));
+        new Connection(DISPATCHER, channel, budget).open();
         for (int at = 0; at < input.length; at += partBytes) {
-            channel.writeInbound(Unpooled.wrappedBuffer(input, at, Math.min(partBytes, input.length - at)));
+            channel.writeInbound(Unpooled.buffer().writeBytes(input, at, Math.min(partBytes, input.length - at)));
         }
         List<String> read = new ArrayList<>();
         boolean isHttp = true;
@@ -63,12 +79,14 @@ final class HeadFuzzTest implements FuzzTest {
             }
         }
         channel.finishAndReleaseAll();
+        budget.close();
         return String.join("", read);
     }
 
     private static String head(HttpRequest request) {
         try {
-            RequestHead head = new RequestHead(request);
+            RequestHead head = new RequestHead(
+                    (MultiMap) request.headers(), request.protocolVersion().equals(HttpVersion.HTTP_1_0));
             assertThat(head.contentLength()).isGreaterThanOrEqualTo(-1);
             assertThat(head.isChunked() && head.contentLength() >= 0).isFalse();
             assertThat(head.idempotencySince()).isGreaterThanOrEqualTo(-1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.internal.support.Utf8;
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.fuzz.Randomized;
+import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +32,7 @@ class JsonBufferTest {
             json.clear().beginObject();
             json.valueFields(ByteBuffer.wrap(bytes).asReadOnlyBuffer());
             json.endObject();
-            JsonNode node = JACKSON.readTree(json.toBuffer().getBytes());
+            JsonNode node = JACKSON.readTree(body(json).getBytes());
             String value = node.path("value").asString();
             if (isUtf8(bytes)) {
                 texts++;
@@ -96,7 +97,7 @@ class JsonBufferTest {
         json.endObject();
         json.field("last", "ü");
         json.endObject();
-        assertThat(JACKSON.readTree(json.toBuffer().getBytes()).toString())
+        assertThat(JACKSON.readTree(body(json).getBytes()).toString())
                 .isEqualTo("{\"n0\":0,\"n9\":9,\"n10\":10,\"n99\":99,\"n100\":100,\"n2147483647\":2147483647,"
                         + "\"n2147483648\":2147483648,\"n9223372036854775807\":9223372036854775807,\"n-1\":-1,"
                         + "\"list\":[\"a\\\"\",\"\ufffd\",{\"yes\":true,\"none\":null}],\"inner\":{},\"last\":\"ü\"}");
@@ -107,12 +108,12 @@ class JsonBufferTest {
         json.beginObject();
         json.field("a", "x".repeat(200_000));
         json.endObject();
-        assertThat(json.toBuffer().length()).isGreaterThan(200_000);
+        assertThat(body(json).length()).isGreaterThan(200_000);
         json.clear();
         assertThat(json.capacityBytes()).as("kept after a large document").isLessThan(70_000);
         json.beginObject();
         json.endObject();
-        assertThat(json.toBuffer().toString()).isEqualTo("{}\n");
+        assertThat(body(json).toString()).isEqualTo("{}\n");
     }
 
     @Test
@@ -123,7 +124,7 @@ class JsonBufferTest {
         json.beginObject();
         json.valueFields(value);
         json.endObject();
-        assertThat(json.toBuffer().toString()).isEqualTo("{\"value\":\"a b c\",\"encoding\":\"utf8\"}\n");
+        assertThat(body(json).toString()).isEqualTo("{\"value\":\"a b c\",\"encoding\":\"utf8\"}\n");
         assertThat(value.remaining()).isEqualTo(5);
     }
 
@@ -138,7 +139,7 @@ class JsonBufferTest {
             growing.field("text", "\u0001");
             growing.textField("bytes", new byte[] {'"', '\n'});
             growing.endObject();
-            JsonNode read = JACKSON.readTree(growing.toBuffer().getBytes());
+            JsonNode read = JACKSON.readTree(body(growing).getBytes());
             assertThat(read.path("n".repeat(length)).asString("absent")).isEmpty();
             assertThat(read.path("number").asLong()).isEqualTo(1234567890);
             assertThat(read.path("text").asString()).isEqualTo("\u0001");
@@ -163,5 +164,10 @@ class JsonBufferTest {
                         .isEqualTo(new String(text, StandardCharsets.UTF_8));
             }
         }
+    }
+
+    private static Buffer body(JsonBuffer json) {
+        ByteBuffer body = json.toBody();
+        return Buffer.buffer().appendBytes(body.array(), 0, body.limit());
     }
 }

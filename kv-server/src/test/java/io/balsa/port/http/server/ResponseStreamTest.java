@@ -242,15 +242,15 @@ class ResponseStreamTest {
         await().untilAtomic(closed, equalTo(1));
     }
 
-    /** Its turn comes only when the server is stopping. */
     @Test
     void streamStartedDuringShutdownEndsImmediately() throws Exception {
-        try (Socket socket = ask(connect(), "/held", "/endless")) {
+        try (Socket socket = ask(connect(), "/held")) {
             await().until(() -> held.get() != null);
             Future<Void> stopped = server.stop();
             Exchange first = Objects.requireNonNull(held.get());
-            vertx.setTimer(100, fired -> first.resume(() -> first.response().send(200, Headers.TEXT, "held")));
-            assertThat(readTo(socket, "never")).contains("held").endsWith(" and ended\r\n0\r\n\r\n");
+            ResponseStream.Source endless = source(stream -> stream.write(utf8("begun")));
+            vertx.setTimer(100, fired -> first.resume(() -> first.response().stream(200, Headers.TEXT, endless)));
+            assertThat(readTo(socket, "never")).contains("begun").endsWith(" and ended\r\n0\r\n\r\n");
             join(stopped);
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.report.metrics.Metrics;
-import io.netty.handler.codec.http.HttpMethod;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -47,13 +46,12 @@ class RoutesTest {
     }
 
     @Test
-    void routeMatchingIgnoresTheQuery() {
+    void pathMatchesAConstantOrATemplate() {
         serve("/status", "/kv", "/kv/{key}");
         assertThat(found("/status")).isEqualTo("/status");
-        assertThat(found("/status?a=/b")).isEqualTo("/status");
-        assertThat(found("/kv?key=/x")).isEqualTo("/kv");
+        assertThat(found("/kv")).isEqualTo("/kv");
         assertThat(found("/kv/")).isEqualTo("/kv/{key}");
-        assertThat(found("/kv/a/b?c")).isEqualTo("/kv/{key}");
+        assertThat(found("/kv/a/b")).isEqualTo("/kv/{key}");
         assertThat(found("/status/")).isNull();
         assertThat(found("/kvx")).isNull();
         assertThat(found("")).isNull();
@@ -63,8 +61,7 @@ class RoutesTest {
     void mostSpecificTemplateWinsRegardlessOfRegistrationOrder() {
         serve("/m/{id}", "/m/{id}/promote", "/m/x/{id}");
         assertThat(found("/m/a")).isEqualTo("/m/{id}");
-        assertThat(found("/m/a/promote?b")).isEqualTo("/m/{id}/promote");
-        assertThat(found("/m/a?/promote")).isEqualTo("/m/{id}");
+        assertThat(found("/m/a/promote")).isEqualTo("/m/{id}/promote");
         assertThat(found("/m/x/a")).isEqualTo("/m/x/{id}");
     }
 
@@ -73,12 +70,11 @@ class RoutesTest {
         routes.put("/kv/{key}", exchange -> {});
         routes.allowVariableInQuery("/kv/{key}");
         serve("/kv");
-        Resource bare = Objects.requireNonNull(routes.find("/kv?key=a"));
+        Resource bare = Objects.requireNonNull(routes.find("/kv"));
         assertThat(bare.template).isEqualTo("/kv");
         assertThat(bare.select(Parameters.of("key=a")).template).isEqualTo("/kv/{key}");
         assertThat(bare.select(Parameters.of(null))).isSameAs(bare);
-        assertThat(bare.likelyRoute(HttpMethod.PUT)).isNotNull();
-        Resource key = Objects.requireNonNull(routes.find("/kv/a?key=b"));
+        Resource key = Objects.requireNonNull(routes.find("/kv/a"));
         assertThatThrownBy(() -> key.select(Parameters.of("key=b")))
                 .hasMessageContaining("in both the path and the query");
     }

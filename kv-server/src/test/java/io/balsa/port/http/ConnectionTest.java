@@ -5,17 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.port.http.server.ConnectionClass;
 import io.balsa.port.http.server.HttpConfig;
-import io.balsa.port.http.server.Limits;
 import io.balsa.tls.TlsPort;
-import io.vertx.core.Context;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.management.ObjectName;
 import javax.net.SocketFactory;
@@ -25,14 +19,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Connections that write are served on the event loop of Raft's turns, and no others. */
-class ConnectionMigrationTest {
+/** The life of a connection: fragmented input, slow readers, half-closed sockets and shutdown. */
+class ConnectionTest {
     private static final String HOST = "Host: h\r\n";
     private static final String BATCH = "{\"operations\":[{\"op\":\"put\",\"key\":\"batch\",\"value\":\"x\"}]}";
 
     private TestServer server;
-    private Context loop;
-    private Thread raft;
 
     /** Else the JDK's, where the native ones cannot be loaded. */
     boolean nativeSockets() {
@@ -52,10 +44,6 @@ class ConnectionMigrationTest {
     @BeforeEach
     void start() {
         server = new TestServer(HttpConfig.localhost(0), 2, nativeSockets(), tls());
-        loop = Objects.requireNonNull(server.raft);
-        CompletableFuture<Thread> thread = new CompletableFuture<>();
-        loop.runOnContext(nothing -> thread.complete(Thread.currentThread()));
-        raft = thread.join();
     }
 
     @AfterEach
@@ -80,24 +68,6 @@ class ConnectionMigrationTest {
                 + BATCH.length() + "\r\n\r\n" + BATCH;
     }
 
-    private boolean isAtRaft(RawConnection wire) throws IOException {
-        assertThat(wire.send(get("/v1/kv/where")).readResponse()).startsWith("HTTP/1.1 404 ");
-        return server.node.caller() == raft;
-    }
-
-    private void raftWaitsFor(CountDownLatch disk) {
-        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
-        loop.runOnContext(nothing -> {
-            blocked.complete(true);
-            try {
-                assertThat(disk.await(20, TimeUnit.SECONDS)).isTrue();
-            } catch (InterruptedException ended) {
-                Thread.currentThread().interrupt();
-            }
-        });
-        blocked.join();
-    }
-
     private void awaitNoConnection() {
         await().untilAsserted(() -> assertThat(server.metrics.scrape(null).text())
                 .contains("balsa_http_connections 0.0")
@@ -105,28 +75,7 @@ class ConnectionMigrationTest {
     }
 
     @Test
-    void connectionMovesToTheRaftEventLoopOnItsFirstWrite() throws IOException {
-        try (RawConnection wire = wire();
-                RawConnection reader = wire()) {
-            assertThat(isAtRaft(wire)).isFalse();
-            assertThat(wire.send(put("first", "x")).readResponse()).startsWith("HTTP/1.1 201 ");
-            assertThat(server.node.caller()).isSameAs(raft);
-            assertThat(isAtRaft(wire)).isTrue();
-            assertThat(isAtRaft(reader)).isFalse();
-        }
-        awaitNoConnection();
-    }
-
-    @Test
-    void batchMovesTheConnectionToTheRaftEventLoop() throws IOException {
-        try (RawConnection wire = wire()) {
-            assertThat(wire.send(batch()).readResponse()).contains("\"status\":201");
-            assertThat(server.node.caller()).isSameAs(raft);
-        }
-    }
-
-    @Test
-    void fragmentedRequestsAroundTheFirstWriteGetResponsesInOrder() throws IOException {
+    void fragmentedRequestsGetResponsesInOrder() throws IOException {
         String requests = get("/v1/kv/pieces")
                 + put("pieces", "one")
                 + put("pieces", "two")
@@ -154,53 +103,13 @@ class ConnectionMigrationTest {
                 assertThat(wire.readResponse()).endsWith("y".repeat(70_000));
                 sent.join();
                 assertThat(wire.send(put("pieces", "z")).readResponse()).startsWith("HTTP/1.1 200 ");
-                assertThat(isAtRaft(wire)).isTrue();
             }
         }
         awaitNoConnection();
     }
 
     @Test
-    void connectionsOnTheRaftEventLoopAreLimitedAndSlotsAreReused() throws IOException {
-        List<RawConnection> wires = new ArrayList<>();
-        try {
-            for (int i = 0; i < Limits.CONNECTIONS_AT_RAFT_MAX + 1; i++) {
-                RawConnection wire = wire();
-                wires.add(wire);
-                assertThat(wire.send(put("place", "x")).readResponse()).startsWith("HTTP/1.1 20");
-                assertThat(isAtRaft(wire)).isEqualTo(i < Limits.CONNECTIONS_AT_RAFT_MAX);
-            }
-            RawConnection last = wires.get(Limits.CONNECTIONS_AT_RAFT_MAX);
-            wires.get(0).close();
-            await().untilAsserted(() -> {
-                assertThat(last.send(put("place", "x")).readResponse()).startsWith("HTTP/1.1 200 ");
-                assertThat(isAtRaft(last)).isTrue();
-            });
-        } finally {
-            for (RawConnection wire : wires) {
-                wire.close();
-            }
-        }
-        awaitNoConnection();
-    }
-
-    @Test
-    void readOnlyConnectionIsServedWhileTheRaftThreadIsBlocked() throws Exception {
-        CountDownLatch disk = new CountDownLatch(1);
-        try (RawConnection writer = wire();
-                RawConnection health = wire()) {
-            assertThat(writer.send(put("waits", "x")).readResponse()).startsWith("HTTP/1.1 201 ");
-            raftWaitsFor(disk);
-            writer.send(put("waits", "y"));
-            assertThat(health.send(get("/livez")).readResponse()).startsWith("HTTP/1.1 200 ");
-            assertThat(isAtRaft(health)).isFalse();
-            disk.countDown();
-            assertThat(writer.readResponse()).startsWith("HTTP/1.1 200 ");
-        }
-    }
-
-    @Test
-    void shutdownClosesConnectionsOnTheRaftEventLoop() throws Exception {
+    void shutdownClosesIdleConnectionsAtOnceAndBusyOnesAfterTheirResponse() throws Exception {
         try (RawConnection idle = wire();
                 RawConnection busy = wire()) {
             assertThat(idle.send(put("idle", "x")).readResponse()).startsWith("HTTP/1.1 201 ");
@@ -219,36 +128,6 @@ class ConnectionMigrationTest {
         awaitNoConnection();
     }
 
-    /** Whose answer would come on the event loop that it has left. */
-    @Test
-    void connectionDoesNotMoveWhileARequestIsInFlight() throws IOException {
-        try (RawConnection wire = wire()) {
-            server.node.hold();
-            long reads = server.node.reads();
-            // Sent together, so that the server reads the put before it can respond to the get.
-            wire.send(get("/v1/kv/under-way") + put("under-way", "x"));
-            await().until(() -> server.node.reads() == reads + 1);
-            server.node.release();
-            assertThat(wire.readResponse()).startsWith("HTTP/1.1 404 ");
-            assertThat(wire.readResponse()).startsWith("HTTP/1.1 201 ");
-            assertThat(server.node.caller()).isNotSameAs(raft);
-            assertThat(isAtRaft(wire)).isFalse();
-            assertThat(wire.send(put("under-way", "y")).readResponse()).startsWith("HTTP/1.1 200 ");
-            assertThat(server.node.caller()).isSameAs(raft);
-        }
-    }
-
-    /** What is written is flushed a moment later; both requests come in one piece. */
-    @Test
-    void connectionDoesNotMoveBeforeItsResponsesAreFlushed() throws IOException {
-        try (RawConnection wire = wire()) {
-            wire.send(get("/v1/limits") + put("flushed", "x"));
-            assertThat(wire.readResponse()).startsWith("HTTP/1.1 200 ");
-            assertThat(wire.readResponse()).startsWith("HTTP/1.1 201 ");
-            assertThat(server.node.caller()).isNotSameAs(raft);
-        }
-    }
-
     /** More than the kernel takes at once: the rest goes when the client has read. */
     @Test
     @Tag("extended")
@@ -256,15 +135,12 @@ class ConnectionMigrationTest {
         String value = "v".repeat(1_000_000);
         try (RawConnection wire = wire()) {
             assertThat(wire.send(put("late", value)).readResponse()).startsWith("HTTP/1.1 201 ");
-            assertThat(isAtRaft(wire)).as("after a large upload").isFalse();
-            assertThat(wire.send(put("small", "v")).readResponse()).startsWith("HTTP/1.1 201 ");
-            assertThat(isAtRaft(wire)).isTrue();
             long reads = server.node.reads();
-            for (int i = 0; i < 10; i++) {
+            for (int i = 0; i < 7; i++) {
                 wire.send(get("/v1/kv/late?raw"));
             }
-            await().until(() -> server.node.reads() == reads + 10);
-            for (int i = 0; i < 10; i++) {
+            await().until(() -> server.node.reads() == reads + 7);
+            for (int i = 0; i < 7; i++) {
                 assertThat(wire.readResponse()).endsWith(value);
             }
         }
@@ -298,26 +174,8 @@ class ConnectionMigrationTest {
                 .sum();
     }
 
-    /** It was lost: the end of the connection came between the answer and its flush. */
     @Test
-    void responseThatIsReadyAtShutdownIsStillSent() throws Exception {
-        CountDownLatch disk = new CountDownLatch(1);
-        try (RawConnection wire = wire()) {
-            server.node.hold();
-            wire.send(put("ready", "x"));
-            await().until(() -> server.node.writes() == 1);
-            raftWaitsFor(disk);
-            CompletableFuture<Void> stopped =
-                    server.api.stop().toCompletionStage().toCompletableFuture();
-            server.node.release();
-            disk.countDown();
-            assertThat(wire.readResponse()).startsWith("HTTP/1.1 201 ");
-            stopped.get(5, TimeUnit.SECONDS);
-        }
-    }
-
-    @Test
-    void disconnectDuringTheFirstWriteLeaksNoRaftEventLoopConnectionSlot() throws IOException {
+    void disconnectAtAnyPointOfARequestReleasesItsBudgets() throws IOException {
         for (int i = 0; i < 40; i++) {
             try (RawConnection wire = wire()) {
                 wire.send(put("half/" + i, "x").substring(0, 20 + i));
@@ -327,33 +185,26 @@ class ConnectionMigrationTest {
             }
         }
         awaitNoConnection();
-        connectionsOnTheRaftEventLoopAreLimitedAndSlotsAreReused();
     }
 
     @Test
-    void connectionsOnAStalledLoopAreEndedWithoutItAndNoOthersMoveThere() throws IOException {
-        CountDownLatch disk = new CountDownLatch(1);
-        try (RawConnection moved = wire();
-                RawConnection later = wire()) {
-            assertThat(moved.send(put("a", "1")).readResponse()).startsWith("HTTP/1.1 201 ");
-            assertThat(isAtRaft(moved)).isTrue();
-            raftWaitsFor(disk);
-            moved.send(put("a", "2"));
-            server.api.raftSlots().setOpen(false);
-            server.api.raftSlots().disconnectAll();
-            assertThat(moved.isClosedByServer()).isTrue();
-            assertThat(later.send(put("b", "1")).readResponse()).startsWith("HTTP/1.1 201 ");
-            assertThat(isAtRaft(later)).isFalse();
-        } finally {
-            disk.countDown();
+    void shutdownDoesNotTruncateAResponseThatIsStillBeingSent() throws Exception {
+        try (RawConnection wire = wire()) {
+            assertThat(wire.send(put("zeros", "\0".repeat(1 << 20))).readResponse())
+                    .startsWith("HTTP/1.1 201 ");
+            wire.send(get("/v1/kv/zeros")); // As JSON, this is more than the kernel buffers.
+            await().until(() -> !server.metrics.scrape(null).text().contains("balsa_http_unsent_bytes 0.0"));
+            CompletableFuture<Void> stopped =
+                    server.api.stop().toCompletionStage().toCompletableFuture();
+            assertThat(wire.readResponse()).hasSizeGreaterThan(6 << 20).endsWith("}\n");
+            stopped.get(5, TimeUnit.SECONDS);
         }
     }
 
     @Test
     void clientThatClosesItsSendingSideGetsTheResponsesToItsCompleteRequests() throws IOException {
         String large = "y".repeat(70_000);
-        String third = put("third", "xx");
-        for (String incomplete : new String[] {"", third.substring(0, third.length() - 1)}) {
+        for (String incomplete : new String[] {"", put("third", "xx").replaceFirst("x$", "")}) {
             try (RawConnection wire = wire()) {
                 server.node.hold();
                 long writes = server.node.writes();

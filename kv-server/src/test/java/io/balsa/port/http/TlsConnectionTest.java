@@ -13,9 +13,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same with TLS, whose state has to move along. */
+/** The same with TLS. */
 @Tag("slow")
-final class TlsConnectionMigrationTest extends ConnectionMigrationTest {
+final class TlsConnectionTest extends ConnectionTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("Test CA");
 
     @TempDir

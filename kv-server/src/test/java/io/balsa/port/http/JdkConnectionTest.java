@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The same with the JDK's sockets. */
 @Tag("slow")
-final class JdkConnectionMigrationTest extends ConnectionMigrationTest {
+final class JdkConnectionTest extends ConnectionTest {
     @Override
     boolean nativeSockets() {
         return false;
