@@ -58,7 +58,9 @@ class PipeliningTest {
     /** How many writes the node has, once everything that was sent before is read. */
     private long writes() throws IOException {
         try (RawConnection later = wire()) {
-            assertThat(status(later.send(get("/v1/limits")).readResponse())).isEqualTo(200);
+            for (int pass = 0; pass < 2; pass++) { // A body is handled after the pass of the event loop that read it.
+                assertThat(status(later.send(get("/v1/limits")).readResponse())).isEqualTo(200);
+            }
         }
         return server.node.writes() - writesBefore;
     }

@@ -168,7 +168,10 @@ final class Connection {
             return;
         }
         if (current != null && current.waitsForEvents()) {
-            abort();
+            ChannelHandlerContext own = channel.pipeline().context(filter);
+            if (own != null) {
+                var unused = own.flush().close(); // Vert.x may not have flushed the previous response yet.
+            }
         } else if (closing || (pipelined == 0 && (current == null || filter.isInBody()))) {
             close();
         }
