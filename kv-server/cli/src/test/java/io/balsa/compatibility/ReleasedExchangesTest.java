@@ -25,6 +25,7 @@ final class ReleasedExchangesTest {
             Pattern.compile("GET /v1/limits: \\$\\.connections was \\d+ and is (1[2-9]\\d{3}|20000)");
 
     private static final String SELECTORS_RAISED = "GET /v1/limits: $.watchSelectors was 16 and is 64";
+    private static final String PIPELINING_LOWERED = "GET /v1/limits: $.pipelinedRequests was 16 and is 1";
 
     /** A new cluster's first leader now raises the command version, which changes the membership revision. */
     private static final Pattern VERSION_RAISED = Pattern.compile(
@@ -59,7 +60,8 @@ final class ReleasedExchangesTest {
         missing.removeIf(CONNECTIONS_RAISED
                 .asMatchPredicate()
                 .or(VERSION_RAISED.asMatchPredicate())
-                .or(SELECTORS_RAISED::equals));
+                .or(SELECTORS_RAISED::equals)
+                .or(PIPELINING_LOWERED::equals));
         assertThat(missing).isEmpty();
     }
 
