@@ -61,7 +61,7 @@
     <vertx.version>5.2.5</vertx.version>
     <jackson.version>3.3.1</jackson.version>
     <!-- Must bundle LMDB 0.9; see docs/internals/dependencies.md. -->
-    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
     <asm.version>9.11.1</asm.version>
     <micrometer.version>1.18.1</micrometer.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
@@ -95,8 +95,6 @@
     <!-- The checks of Error Prone that are stricter than the style of this code, which compares identities on purpose. -->
     <balsa.uncheckedStyles>-Xep:AnnotateFormatMethod:OFF -Xep:AvoidValueSetter:OFF -Xep:ExposedPrivateType:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:PreferCharsetOverload:OFF -Xep:ReferenceEquality:OFF -Xep:UnnamedVariable:OFF</balsa.uncheckedStyles>
 
-    <!-- lmdbjava reaches into java.nio; the server's manifest opens the same packages for `java -jar`. -->
-    <balsa.opens>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</balsa.opens>
     <!-- Most test code runs too briefly for the optimizing compiler to pay off. The long simulation has a JVM of its own.
          A metaspace that has to grow causes full collections. -->
     <balsa.jvmArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</balsa.jvmArgs>
@@ -380,7 +378,7 @@
             <runOrder>alphabetical</runOrder>
             <!-- Prints the result of each class. Its output is in target/surefire-reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
-            <argLine>@{balsa.coverageAgent} ${balsa.opens} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
+            <argLine>@{balsa.coverageAgent} ${balsa.jvmArgs} -Xmx1g -XX:ReservedCodeCacheSize=240m</argLine>
             <forkedProcessTimeoutInSeconds>${balsa.jvmTimeoutSeconds}</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${balsa.testTimeout}</junit.jupiter.execution.timeout.default>

@@ -5,7 +5,6 @@ updates:
     schedule: { interval: weekly }
     # The version caps in docs/internals/dependencies.md.
     ignore:
-      - { dependency-name: 'org.lmdbjava:*', versions: ['[0.10.0,)'] }
       - { dependency-name: 'org.junit*', versions: ['[6,)'] }
       - { dependency-name: 'org.jspecify:*' }
       - { dependency-name: 'org.springframework.boot:spring-boot-starter' }

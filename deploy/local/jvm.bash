@@ -239,7 +239,7 @@ launch_code() {
 common_flags() {
   local archive cache
   archive=$(class_archive "$1")
-  FLAGS+=(--sun-misc-unsafe-memory-access=allow) # Otherwise, the JVM warns about lmdbjava.
+  FLAGS+=(--sun-misc-unsafe-memory-access=allow) # Optional: lets Netty and JNR use their faster code.
   if [[ $1 == server ]] && cache=$(aot_cache) && [[ -s $cache && -r $cache ]]; then
     FLAGS+=("-XX:AOTCache=$cache" "${AOT_OPTS[@]}")
   elif [[ -f $archive ]]; then

@@ -145,7 +145,6 @@
                   <manifestEntries>
                     <Implementation-Title>Balsa</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
-                    <Add-Opens>java.base/java.nio java.base/sun.nio.ch</Add-Opens>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Multi-Release>true</Multi-Release>
                   </manifestEntries>

@@ -124,7 +124,6 @@ class Machine:
         self.start_server("--peers", PEERS, "--election-ms=2000-3000", "--audit-log=logs/server.audit",
                           "--allowed-hosts=one.test", piped=piped)
         self.spawn("embedded", [*self.java, "-cp", "lib:lib/embedded.jar:lib/kv-client.jar",
-                                "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                                 "Application", PEERS, "logs/embedded.audit"], piped)
         for name, port in PORTS.items():
             succeeds("PUT", "/v1/history", {"enabled": False}, port)

@@ -11,8 +11,7 @@
 
 (def ^:private flags
   "The JVM flags of a server. They keep the JVM's footprint small, because several servers share the machine."
-  ["-Xmx256m" "-XX:TieredStopAtLevel=1"
-   "--add-opens=java.base/java.nio=ALL-UNNAMED" "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"])
+  ["-Xmx256m" "-XX:TieredStopAtLevel=1"])
 
 (def ^:private class-archive
   "JVM flags for the server's class archive, or nil if jepsen/run found no archive. The archive works only if the server's

@@ -2,7 +2,9 @@ package io.balsa.server;
 
 import io.balsa.base.logging.LogQueue;
 import io.balsa.base.logging.ServerLog;
+import io.balsa.base.platform.NativeMemory;
 import io.balsa.base.platform.VertxInternals;
+import io.balsa.kv.machine.ChangeLog;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.Node;
 import io.balsa.node.Snapshots;
@@ -54,7 +56,6 @@ import io.balsa.server.vitals.PeerReports;
 import io.balsa.server.vitals.StallAlarm;
 import io.balsa.server.vitals.VitalsMonitor;
 import io.balsa.storage.Store;
-import io.balsa.storage.lmdb.DirectBuffers;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -145,7 +146,7 @@ public final class Server implements AutoCloseable {
                 config.watchBytes(),
                 config.timeouts().electionMillisMax(),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
-                DirectBuffers::free);
+                new ChangeLog.Memory(NativeMemory::allocate, NativeMemory::free));
         telemetry = leadership.telemetry(config);
         Snapshots snapshots = store.openSnapshots(this::raftThread, this::halt, telemetry);
         vertx = openVertx(EVENT_LOOPS);

@@ -59,7 +59,7 @@ public final class LmdbJournal implements AutoCloseable {
         this.env = env;
         this.file = file;
         this.warnings = warnings;
-        this.dbi = env.openDbi((byte[]) null, DbiFlags.MDB_INTEGERKEY);
+        this.dbi = Environments.tree(env, DbiFlags.MDB_INTEGERKEY);
         try (Txn<ByteBuffer> txn = env.txnRead();
                 Cursor<ByteBuffer> cursor = dbi.openCursor(txn)) {
             for (boolean found = cursor.first(); found; found = cursor.next()) {

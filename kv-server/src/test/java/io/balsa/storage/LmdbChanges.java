@@ -58,7 +58,7 @@ final class LmdbChanges implements AutoCloseable {
     private Dbi<ByteBuffer> openTree() {
         DbiFlags[] flags =
                 order == TreeWalk.Order.INTEGERS ? new DbiFlags[] {DbiFlags.MDB_INTEGERKEY} : new DbiFlags[0];
-        return env.openDbi((byte[]) null, flags);
+        return Environments.tree(env, flags);
     }
 
     int pageBytes() {

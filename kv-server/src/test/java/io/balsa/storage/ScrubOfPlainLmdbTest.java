@@ -39,7 +39,7 @@ final class ScrubOfPlainLmdbTest {
     @Test
     void scrubAcceptsAShrunkLmdbValueThatKeepsItsUnusedOverflowPages() {
         try (Env<ByteBuffer> env = Environments.open(directory, MAP_BYTES, MAP_BYTES)) {
-            Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null);
+            Dbi<ByteBuffer> dbi = Environments.tree(env);
             ByteBuffer key = ByteBuffer.allocateDirect(1);
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
                 dbi.reserve(txn, key, 20 * LmdbPage.BYTES);
@@ -54,7 +54,7 @@ final class ScrubOfPlainLmdbTest {
     @Test
     void scrubAcceptsATreeThatIsEmptiedAndRefilled() {
         try (Env<ByteBuffer> env = Environments.open(directory, MAP_BYTES, MAP_BYTES)) {
-            Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null);
+            Dbi<ByteBuffer> dbi = Environments.tree(env);
             ByteBuffer record = ByteBuffer.allocateDirect(8);
             for (int times = 0; times < 5; times++) {
                 dbi.put(record, record);

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Dbi;
-import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
@@ -260,7 +259,7 @@ final class ScrubTest {
     private void putInstalled() {
         StateLayout tables = new StateLayout(state.resolve(StoredState.FILE));
         try (Env<ByteBuffer> env = Environments.open(state, MAP_BYTES, MAP_BYTES)) {
-            Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null, new DbiFlags[0]);
+            Dbi<ByteBuffer> dbi = Environments.tree(env);
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
                 tables.writeInstalled(
                         dbi.reserve(txn, tables.installedKey(), StateLayout.installedSize()), new EntryId(4, 1));

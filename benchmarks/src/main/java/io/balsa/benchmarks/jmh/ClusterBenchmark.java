@@ -29,8 +29,6 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(
         value = 1,
         jvmArgsPrepend = {
-            "--add-opens=java.base/java.nio=ALL-UNNAMED",
-            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
             // The collector and the inlining limits of deploy/local/jvm.bash.
             "-XX:+UseSerialGC",
             "-XX:FreqInlineSize=100",

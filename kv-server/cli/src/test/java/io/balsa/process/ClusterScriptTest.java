@@ -122,7 +122,6 @@ final class ClusterScriptTest {
         attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         attributes.put(Attributes.Name.MAIN_CLASS, "io.balsa.Main");
         attributes.put(Attributes.Name.CLASS_PATH, String.join(" ", classPath));
-        attributes.put(new Attributes.Name("Add-Opens"), "java.base/java.nio java.base/sun.nio.ch");
         try (OutputStream file = Files.newOutputStream(jar)) {
             new JarOutputStream(file, manifest).close();
         }

@@ -41,8 +41,6 @@ final class OutOfMemoryTest {
                 ServerJvm.JAVA,
                 "-Xmx64m",
                 "-XX:TieredStopAtLevel=1",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "-Dfault=" + fault,
                 "-Dtrigger=" + trigger,
                 "-cp",

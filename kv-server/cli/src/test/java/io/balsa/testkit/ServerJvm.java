@@ -26,9 +26,7 @@ public final class ServerJvm {
                 "-XX:+UseSerialGC",
                 // These JVMs live for seconds, so most compilation would not pay off.
                 "-XX:TieredStopAtLevel=1",
-                "-XX:CompileThresholdScaling=4",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
+                "-XX:CompileThresholdScaling=4"));
         command.addAll(options);
         command.add("io.balsa.Main");
         return command;

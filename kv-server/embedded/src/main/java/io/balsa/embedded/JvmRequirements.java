@@ -1,6 +1,5 @@
 package io.balsa.embedded;
 
-import java.util.Arrays;
 import java.util.List;
 
 /** Explains which JVM option a failed start needs. A JDK with its default options needs none. */
@@ -25,13 +24,7 @@ final class JvmRequirements {
     /** Returns the exception for a failed start. */
     static NodeFailedException explain(String id, Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof UnsupportedOperationException
-                    && Arrays.stream(cause.getStackTrace())
-                            .anyMatch(frame -> frame.getClassName().equals("sun.misc.Unsafe"))) {
-                return new NodeFailedException(
-                        id + " cannot start: LMDB needs the JVM option --sun-misc-unsafe-memory-access=allow", cause);
-            }
-            if (cause instanceof UnsatisfiedLinkError) {
+            if (cause instanceof UnsatisfiedLinkError || cause instanceof IllegalCallerException) {
                 return new NodeFailedException(
                         id + " cannot start: a native library cannot be loaded. Set the JVM option"
                                 + " --enable-native-access=ALL-UNNAMED. If the data directory is mounted noexec, set"

@@ -49,10 +49,18 @@ final class HostProcessIsolationIT {
     }
 
     @Test
+    void aNodeRunsWithoutUnsafeAndWarnsOnlyAboutNativeAccess(@TempDir Path directory) throws Exception {
+        for (String option : List.of("--sun-misc-unsafe-memory-access=deny", "--enable-native-access=ALL-UNNAMED")) {
+            List<String> command = guest(directory.resolve(option.substring(2, 8)), "cycles", "2");
+            command.add(1, option);
+            assertThat(Programs.run(command, directory)).contains("passed").doesNotContain("Unsafe");
+        }
+    }
+
+    @Test
     void anErrorNamesTheMissingJvmOption(@TempDir Path directory) throws Exception {
         Map<String, String> remedies = Map.of(
                 "--limit-modules=java.se,jdk.management", "--add-modules=jdk.unsupported",
-                "--sun-misc-unsafe-memory-access=deny", "--sun-misc-unsafe-memory-access=allow",
                 "--illegal-native-access=deny", "--enable-native-access=ALL-UNNAMED");
         for (Map.Entry<String, String> remedy : remedies.entrySet()) {
             List<String> command = guest(directory, "refused", remedy.getValue());

@@ -24,7 +24,7 @@ public final class NativeLibraries {
     }
 
     /** Returns the directory for Windows, and deletes the libraries that earlier processes had to leave in it. */
-    static Path temporaryDirectory() throws IOException {
+    private static Path temporaryDirectory() throws IOException {
         Path directory = Files.createDirectories(Path.of(System.getProperty("java.io.tmpdir", ""), "balsa-native"));
         for (File library : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
             if (System.currentTimeMillis() - library.lastModified() > LEFTOVER_MILLIS_MIN) {
@@ -34,7 +34,7 @@ public final class NativeLibraries {
         return directory;
     }
 
-    static void configure(Path directory) {
+    private static void configure(Path directory) {
         for (String property : List.of("lmdbjava.extract.dir", "jffi.extract.dir", "io.netty.native.workdir")) {
             setDefault(property, directory.toString());
         }

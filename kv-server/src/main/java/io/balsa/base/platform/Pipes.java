@@ -14,7 +14,7 @@ public final class Pipes {
         try {
             if (Platform.CURRENT == Platform.WINDOWS) {
                 // Java's Pipe is a socket there, with other errors.
-                return new WindowsProcess().writesToPipe();
+                return WindowsProcess.writesToPipe();
             }
             Pipe pipe = Pipe.open();
             try (Pipe.SinkChannel sink = pipe.sink()) {

@@ -1,6 +1,5 @@
 package io.balsa.base.platform;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,13 +19,7 @@ public final class WideArguments {
      * @throws IllegalArgumentException if they may have been changed, and cannot be recovered
      */
     public static List<String> recover(List<String> decoded) {
-        try {
-            return recover(decoded, new WindowsProcess().commandLine());
-        } catch (IOException failure) {
-            throw new IllegalArgumentException(
-                    "cannot read the command line: " + failure.getMessage() + "; set TMP to another directory",
-                    failure);
-        }
+        return recover(decoded, WindowsProcess.commandLine());
     }
 
     static List<String> recover(List<String> decoded, String commandLine) {

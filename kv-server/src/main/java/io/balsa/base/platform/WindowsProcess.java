@@ -1,45 +1,40 @@
 package io.balsa.base.platform;
 
-import java.io.IOException;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Pointer;
+import java.lang.foreign.Arena;
+import java.lang.foreign.SymbolLookup;
+import java.nio.ByteOrder;
+import java.nio.CharBuffer;
 
 /** What Windows knows about this process, and the JDK does not expose. */
-public final class WindowsProcess {
+@SuppressWarnings("restricted") // The jar's manifest enables native access.
+final class WindowsProcess {
     private static final int STD_OUTPUT_HANDLE = -11;
     private static final int FILE_TYPE_PIPE = 3;
+    private static final int COMMAND_LINE_BYTES_MAX = 64 << 10;
 
-    /** Public because the generated implementation is in another class loader. */
-    public interface Kernel32 {
-        Pointer GetCommandLineW();
+    private static final SymbolLookup KERNEL = SymbolLookup.libraryLookup("kernel32", Arena.global());
 
-        Pointer GetStdHandle(int stream);
+    private WindowsProcess() {}
 
-        int GetFileType(Pointer handle);
-    }
-
-    private final Kernel32 kernel;
-
-    WindowsProcess() throws IOException {
-        NativeLibraries.configure(NativeLibraries.temporaryDirectory());
-        try {
-            kernel = LibraryLoader.create(Kernel32.class).failImmediately().load("kernel32");
-        } catch (LinkageError failed) {
-            throw new IOException(
-                    "cannot load a native library from " + System.getProperty("jffi.extract.dir"), failed);
-        }
-    }
-
-    String commandLine() {
-        Pointer text = kernel.GetCommandLineW();
+    /** Reads single characters, because decoding would replace those that are not valid Unicode. */
+    static String commandLine() {
+        CharBuffer text = NativeCalls.MEMORY
+                .asSlice(call("GetCommandLineW"), COMMAND_LINE_BYTES_MAX)
+                .asByteBuffer()
+                .order(ByteOrder.nativeOrder())
+                .asCharBuffer();
         StringBuilder line = new StringBuilder();
-        for (long at = 0; text.getShort(at) != 0; at += Character.BYTES) {
-            line.append((char) text.getShort(at));
+        for (char next = text.get(); next != 0; next = text.get()) {
+            line.append(next);
         }
         return line.toString();
     }
 
-    boolean writesToPipe() {
-        return kernel.GetFileType(kernel.GetStdHandle(STD_OUTPUT_HANDLE)) == FILE_TYPE_PIPE;
+    static boolean writesToPipe() {
+        return (int) call("GetFileType", call("GetStdHandle", STD_OUTPUT_HANDLE)) == FILE_TYPE_PIPE;
+    }
+
+    private static long call(String function, long... arguments) {
+        return NativeCalls.call(KERNEL.findOrThrow(function), arguments);
     }
 }

@@ -5,6 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,12 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
 
     private static final long NONE = -1;
 
+    /** Allocates the blocks, and frees them immediately. */
+    public record Memory(IntFunction<ByteBuffer> allocate, Consumer<ByteBuffer> free) {
+        /** Leaves the blocks to the garbage collector. */
+        public static final Memory COLLECTED = new Memory(ByteBuffer::allocateDirect, _ -> {});
+    }
+
     private static final class Block {
         final ByteBuffer bytes;
         /** The position of the first change that starts in this block; {@link #NONE} if no change starts here. */
@@ -50,8 +57,8 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
 
         private boolean isFreed;
 
-        Block(int length) {
-            bytes = ByteBuffer.allocateDirect(length);
+        Block(ByteBuffer bytes) {
+            this.bytes = bytes;
         }
 
         /** Copies bytes and returns true, unless the block was freed. Reading freed memory could crash the process. */
@@ -62,9 +69,9 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
             return !isFreed;
         }
 
-        synchronized void free(Consumer<ByteBuffer> deallocator) {
+        synchronized void free(Memory memory) {
             isFreed = true;
-            deallocator.accept(bytes);
+            memory.free().accept(bytes);
         }
     }
 
@@ -73,7 +80,7 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
     private final int blockShift;
 
     private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-    private final Consumer<ByteBuffer> deallocator;
+    private final Memory memory;
 
     /** Evicted blocks that await reuse. They count toward the size limit. */
     private final ArrayDeque<Block> spareBlocks = new ArrayDeque<>();
@@ -98,16 +105,14 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
 
     /** Creates a log that leaves its surplus blocks to the garbage collector, which is not suitable for a server. */
     public ChangeLog(long bytesMax) {
-        this(bytesMax, buffer -> {});
+        this(bytesMax, Memory.COLLECTED);
     }
 
     /**
      * Creates an empty log that retains about {@code bytesMax} bytes; see {@link #setBytesMax}.
-     *
-     * @param deallocator frees a direct buffer immediately
      */
-    public ChangeLog(long bytesMax, Consumer<ByteBuffer> deallocator) {
-        this.deallocator = deallocator;
+    public ChangeLog(long bytesMax, Memory memory) {
+        this.memory = memory;
         this.bytesMax = bytesMax;
         this.blockBytes = (int) Long.highestOneBit(Math.max(BLOCKS, Math.min(BLOCK_BYTES_MAX, bytesMax / BLOCKS)));
         this.blockShift = Integer.numberOfTrailingZeros(blockBytes);
@@ -293,7 +298,7 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
         if (number - oldestBlock == blocks.length) {
             grow();
         }
-        Block block = spareBlocks.isEmpty() ? new Block(blockBytes) : spareBlocks.pop();
+        Block block = spareBlocks.isEmpty() ? new Block(memory.allocate().apply(blockBytes)) : spareBlocks.pop();
         freeSpareBlocks((bytesMax >> blockShift) - (number - oldestBlock + 1));
         block.firstChangePosition = NONE;
         blocks[slot(number)] = block;
@@ -332,7 +337,7 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
 
     private void freeSpareBlocks(long keptMax) {
         while (spareBlocks.size() > Math.max(0, keptMax)) {
-            spareBlocks.pop().free(deallocator);
+            spareBlocks.pop().free(memory);
         }
     }
 

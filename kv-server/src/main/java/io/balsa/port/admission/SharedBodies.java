@@ -57,7 +57,7 @@ public final class SharedBodies {
         Body body;
         try {
             body = new Body(checksum, content.readableBytes());
-        } catch (OutOfMemoryError noDirectMemory) { // The store's key index shares the JVM's direct memory limit.
+        } catch (OutOfMemoryError noDirectMemory) {
             memory.releaseUnsent(content.readableBytes());
             return null;
         }

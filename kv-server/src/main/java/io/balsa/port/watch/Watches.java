@@ -2,13 +2,11 @@ package io.balsa.port.watch;
 
 import io.balsa.kv.machine.ChangeLog;
 import io.balsa.node.Node;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** All watches of a server, and the change log that they read. Thread-safe. */
@@ -34,7 +32,7 @@ public final class Watches {
 
     /** Creates a change log that leaves its surplus memory to the garbage collector, which is not suitable for a server. */
     public Watches(long logBytesMax, long leaderlessMillis, LongSupplier clockMillis) {
-        this(logBytesMax, leaderlessMillis, clockMillis, buffer -> {});
+        this(logBytesMax, leaderlessMillis, clockMillis, ChangeLog.Memory.COLLECTED);
     }
 
     /**
@@ -43,11 +41,9 @@ public final class Watches {
      * @param logBytesMax the size limit of the change log while there are watches
      * @param leaderlessMillis the time after which watches are notified of a missing leader
      * @param clockMillis a monotonic clock
-     * @param deallocator frees a direct buffer immediately
      */
-    public Watches(
-            long logBytesMax, long leaderlessMillis, LongSupplier clockMillis, Consumer<ByteBuffer> deallocator) {
-        this.log = new ChangeLog(Math.min(logBytesMax, UNWATCHED_BYTES), deallocator);
+    public Watches(long logBytesMax, long leaderlessMillis, LongSupplier clockMillis, ChangeLog.Memory memory) {
+        this.log = new ChangeLog(Math.min(logBytesMax, UNWATCHED_BYTES), memory);
         this.logBytesMax = logBytesMax;
         this.leaderlessMillis = leaderlessMillis;
         this.clockMillis = clockMillis;

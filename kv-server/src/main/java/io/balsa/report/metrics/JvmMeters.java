@@ -1,6 +1,9 @@
 package io.balsa.report.metrics;
 
+import io.balsa.base.platform.NativeMemory;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -21,6 +24,12 @@ final class JvmMeters implements AutoCloseable {
             collections.bindTo(registry);
             new ClassLoaderMetrics().bindTo(registry);
             new JvmMemoryMetrics().bindTo(registry);
+            Gauge.builder("jvm.buffer.memory.used", NativeMemory::usedBytes)
+                    .description(
+                            "An estimate of the memory that the Java virtual machine is using for this buffer pool")
+                    .tag("id", "store")
+                    .baseUnit(BaseUnits.BYTES)
+                    .register(registry);
             new JvmThreadMetrics().bindTo(registry);
             new ProcessorMetrics().bindTo(registry);
             new UptimeMetrics().bindTo(registry);

@@ -4,13 +4,13 @@ import io.balsa.base.platform.DirectoryEntries;
 import io.balsa.base.platform.Platform;
 import io.balsa.node.StorageException;
 import io.balsa.storage.datadir.UnreadableFileException;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.lmdbjava.Dbi;
+import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.LmdbException;
@@ -48,15 +48,16 @@ public final class Environments {
             throw new StorageException(directory + ": creating the files failed: the disk is full. Free some space.");
         }
         checkMapFits(directory, mapBytes);
-        File name = directory.toFile();
         long size = mapBytes;
         while (true) {
             try {
-                Env<ByteBuffer> env = Env.create(DirectBuffers.PROXY)
-                        .setMapSize(size)
-                        .setMaxDbs(1)
-                        .setMaxReaders(READERS_MAX)
-                        .open(name, MODE, flags);
+                Env<ByteBuffer> env = Env.builder(DirectBuffers.PROXY)
+                        .mapSize(size)
+                        .maxDbs(1)
+                        .maxReaders(READERS_MAX)
+                        .filePermissions(MODE)
+                        .flags(flags)
+                        .open(directory);
                 if (size < mapBytes) {
                     leaveAddressSpace(env, size, mapBytesMin);
                 }
@@ -70,7 +71,15 @@ public final class Environments {
         }
     }
 
-    /** Creates the object that takes over a newly opened environment. Closes the environment if that fails. */
+    /** Opens the environment's only tree. */
+    public static Dbi<ByteBuffer> tree(Env<ByteBuffer> env, DbiFlags... flags) {
+        return env.dbiBuilder().unnamed().nativeComparator().flags(flags).open();
+    }
+
+    /**
+     * Creates the object that takes over a newly opened environment. Closes the environment if that fails, which must
+     * leave no transaction open.
+     */
     public static <T> T handOver(Env<ByteBuffer> env, Path file, Supplier<T> owner) {
         try {
             return owner.get();

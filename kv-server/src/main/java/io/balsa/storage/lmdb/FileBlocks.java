@@ -1,12 +1,14 @@
 package io.balsa.storage.lmdb;
 
+import io.balsa.base.platform.NativeCalls;
 import io.balsa.base.platform.Platform;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.BitSet;
-import jnr.ffi.LibraryLoader;
-import org.jspecify.annotations.Nullable;
 
 /** Reserves, releases and counts a file's disk blocks, which the JDK cannot do. Available only on Linux. Thread-safe. */
 public final class FileBlocks {
@@ -17,53 +19,28 @@ public final class FileBlocks {
     private static final int STATX_BYTES = 256;
     private static final int STATX_BLOCKS_AT = 48;
     private static final int BLOCK_BYTES = 512;
-    private static final @Nullable LibC LIBC = load();
-
-    /** Public because the generated implementation is in another class loader. */
-    public interface LibC {
-        int open(String path, int flags);
-
-        int fallocate(int descriptor, int mode, long offset, long length);
-
-        int close(int descriptor);
-
-        /** Unlike that of {@code stat}, this result has the same layout on all architectures. */
-        int statx(int directory, String path, int flags, int mask, byte[] result);
-    }
+    private static final Charset FILE_NAMES = Charset.forName(System.getProperty("sun.jnu.encoding"));
 
     private FileBlocks() {}
 
-    private static @Nullable LibC load() {
-        try {
-            return Platform.CURRENT.managesFileBlocks()
-                    ? LibraryLoader.create(LibC.class).failImmediately().load("c")
-                    : null;
-        } catch (LinkageError unavailable) {
-            return null;
-        }
-    }
-
     /** Reserves a range and leaves its contents unchanged. Returns false if that is unsupported or the disk is full. */
     public static boolean reserve(Path file, long offset, long bytes) {
-        if (LIBC == null) {
-            return false;
-        }
-        int descriptor = LIBC.open(file.toString(), O_WRONLY);
+        int descriptor = Platform.CURRENT.managesFileBlocks() ? open(file) : -1;
         if (descriptor < 0) {
             return false;
         }
-        boolean isReserved = LIBC.fallocate(descriptor, 0, offset, bytes) == 0;
-        return LIBC.close(descriptor) == 0 && isReserved;
+        boolean isReserved = call("fallocate", descriptor, 0, offset, bytes) == 0;
+        return call("close", descriptor) == 0 && isReserved;
     }
 
     /**
      * Returns the given pages to the file system, if it supports that. They read as zeros afterwards, and the file keeps its length.
      */
     public static void punchHoles(Path file, BitSet pages, int pageBytes) {
-        if (LIBC == null || blocks(file) < 0) {
+        if (blocks(file) < 0) {
             return; // Holes that cannot be measured would count as free space twice.
         }
-        int descriptor = LIBC.open(file.toString(), O_WRONLY);
+        int descriptor = open(file);
         if (descriptor < 0) {
             return;
         }
@@ -71,10 +48,15 @@ public final class FileBlocks {
         while (from >= 0) {
             int to = pages.nextClearBit(from);
             // Continue after a failure: on a full disk, only the holes that need more metadata fail.
-            LIBC.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, (long) from * pageBytes, (long) (to - from) * pageBytes);
+            call(
+                    "fallocate",
+                    descriptor,
+                    PUNCH_HOLE_KEEP_SIZE,
+                    (long) from * pageBytes,
+                    (long) (to - from) * pageBytes);
             from = pages.nextSetBit(to);
         }
-        LIBC.close(descriptor);
+        call("close", descriptor);
     }
 
     /** Returns a file's length without its holes, or 0 if it does not exist. */
@@ -94,15 +76,39 @@ public final class FileBlocks {
 
     /** Returns the number of allocated blocks, or -1 if it is unknown. */
     private static long blocks(Path file) {
-        byte[] result = new byte[STATX_BYTES];
-        try {
-            if (LIBC == null || LIBC.statx(AT_FDCWD, file.toString(), 0, STATX_BLOCKS, result) != 0) {
-                return -1;
-            }
-        } catch (LinkageError oldLibrary) {
+        if (!Platform.CURRENT.managesFileBlocks()) {
             return -1;
         }
-        ByteBuffer fields = ByteBuffer.wrap(result).order(ByteOrder.nativeOrder());
-        return (fields.getInt(0) & STATX_BLOCKS) == 0 ? -1 : fields.getLong(STATX_BLOCKS_AT);
+        try (Arena arena = Arena.ofConfined()) {
+            // Unlike that of stat, this result has the same layout on all architectures.
+            MemorySegment result = arena.allocate(STATX_BYTES, Long.BYTES);
+            if (call("statx", AT_FDCWD, name(file, arena), 0, STATX_BLOCKS, result.address()) != 0) {
+                return -1;
+            }
+            ByteBuffer fields = result.asByteBuffer().order(ByteOrder.nativeOrder());
+            return (fields.getInt(0) & STATX_BLOCKS) == 0 ? -1 : fields.getLong(STATX_BLOCKS_AT);
+        }
+    }
+
+    private static int open(Path file) {
+        try (Arena arena = Arena.ofConfined()) {
+            return call("open", name(file, arena), O_WRONLY);
+        }
+    }
+
+    /** Returns the address of the file's name as a C string. */
+    private static long name(Path file, Arena arena) {
+        byte[] bytes = file.toString().getBytes(FILE_NAMES);
+        MemorySegment name = arena.allocate(bytes.length + 1L);
+        name.asByteBuffer().put(bytes);
+        return name.address();
+    }
+
+    /** Returns -1, as for an error, if the C library is too old to have the function. */
+    private static int call(String function, long... arguments) {
+        return NativeCalls.LIBC
+                .find(function)
+                .map(address -> (int) NativeCalls.call(address, arguments))
+                .orElse(-1);
     }
 }

@@ -1,5 +1,6 @@
 package io.balsa.storage.lmdb;
 
+import io.balsa.base.platform.NativeMemory;
 import io.balsa.node.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -91,7 +92,7 @@ public final class TreeWalk implements AutoCloseable {
     }
 
     private static ByteBuffer page(int bytes) {
-        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
+        return NativeMemory.allocate(bytes).order(ByteOrder.nativeOrder());
     }
 
     /** Returns the pages visited by all walks so far. */
@@ -280,7 +281,7 @@ public final class TreeWalk implements AutoCloseable {
         int needed = (bytes + pageBytes - 1) / pageBytes;
         markVisited(number, needed);
         if (overflow.capacity() < bytes) {
-            overflow = DirectBuffers.replace(overflow, needed * pageBytes).order(ByteOrder.nativeOrder());
+            overflow = NativeMemory.replace(overflow, needed * pageBytes).order(ByteOrder.nativeOrder());
         }
         overflow.clear().limit(bytes);
         fill(overflow, number);
@@ -329,10 +330,10 @@ public final class TreeWalk implements AutoCloseable {
     /** Frees the buffers. */
     @Override
     public void close() {
-        DirectBuffers.free(overflow);
+        NativeMemory.free(overflow);
         for (ByteBuffer page : pages) {
             if (page != null) {
-                DirectBuffers.free(page);
+                NativeMemory.free(page);
             }
         }
     }

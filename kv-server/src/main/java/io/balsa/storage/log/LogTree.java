@@ -76,15 +76,20 @@ final class LogTree implements AutoCloseable {
         this.blockBytes = blockBytes;
         this.codec = new EntryCodec(file);
         this.reader = new BlockReader(codec);
-        this.entries = env.openDbi((byte[]) null, DbiFlags.MDB_INTEGERKEY);
+        this.entries = Environments.tree(env, DbiFlags.MDB_INTEGERKEY);
         this.readTxn = env.txnRead();
         this.readCursor = entries.openCursor(readTxn);
         LogScan scan = new LogScan(codec, reader, readCursor, verifiedBytes);
-        scan.run(entries.stat(readTxn).entries);
+        try {
+            scan.run(entries.stat(readTxn).entries);
+        } catch (RuntimeException failure) {
+            close();
+            throw failure;
+        }
         this.head = scan.head();
         this.last = scan.last();
         this.bytes = scan.bytes();
-        this.lastCommit = readTxn.getId();
+        this.lastCommit = readTxn.id();
         this.usedBytes = Environments.usedBytes(env);
         readTxn.reset();
         remap();
@@ -246,7 +251,7 @@ final class LogTree implements AutoCloseable {
             if (!written.equals(head)) {
                 codec.writeHead(entries.reserve(txn, keyFor(HEAD_KEY), EntryCodec.HEAD_BYTES), written);
             }
-            long number = txn.getId();
+            long number = txn.id();
             txn.commit();
             lastCommit = number;
         } catch (LmdbException failure) {
@@ -330,7 +335,7 @@ final class LogTree implements AutoCloseable {
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
             entries.drop(txn);
             codec.writeHead(entries.reserve(txn, keyFor(HEAD_KEY), EntryCodec.HEAD_BYTES), newHead);
-            long number = txn.getId();
+            long number = txn.id();
             txn.commit();
             lastCommit = number;
         } catch (LmdbException failure) {

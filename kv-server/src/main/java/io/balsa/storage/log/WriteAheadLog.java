@@ -1,13 +1,13 @@
 package io.balsa.storage.log;
 
 import io.balsa.base.platform.DirectoryEntries;
+import io.balsa.base.platform.NativeMemory;
 import io.balsa.node.CorruptStoreException;
 import io.balsa.node.StorageException;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.LogEntry;
 import io.balsa.storage.datadir.UnreadableFileException;
 import io.balsa.storage.lmdb.Corruption;
-import io.balsa.storage.lmdb.DirectBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -75,7 +75,7 @@ public final class WriteAheadLog implements AutoCloseable {
         this.file = file;
         this.bytesMax = bytesMax;
         this.codec = new EntryCodec(path);
-        this.block = ByteBuffer.allocateDirect(PAGE_BYTES);
+        this.block = NativeMemory.allocate(PAGE_BYTES);
         pickEndMax();
     }
 
@@ -260,7 +260,7 @@ public final class WriteAheadLog implements AutoCloseable {
     int encodeBlock(List<LogEntry> more, EntryCodec.Seal seal) {
         int bytes = (int) EntryCodec.sizeOf(more);
         if (block.capacity() < bytes) {
-            block = DirectBuffers.replace(block, roundUpToPages(bytes));
+            block = NativeMemory.replace(block, roundUpToPages(bytes));
         }
         codec.writeBlock(block.slice(0, bytes), more, 0, more.size(), seal);
         return bytes;
@@ -307,7 +307,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     @Override
     public void close() {
-        block = DirectBuffers.replace(block, 0);
+        block = NativeMemory.replace(block, 0);
         try {
             file.close();
         } catch (IOException failure) {

@@ -1,6 +1,6 @@
 package io.balsa.storage.state;
 
-import io.balsa.storage.lmdb.DirectBuffers;
+import io.balsa.base.platform.NativeMemory;
 import java.io.File;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -161,7 +161,7 @@ final class CheckpointWriter {
         }
         put(new KeyList(dbi, layout, txn), writer, finder, table);
         writer.end();
-        changes.setTransaction(txn.getId());
+        changes.setTransaction(txn.id());
         changes.setSegmentCount(writer.number() - first);
         written = new Extent(first, firstUncleaned, writer.number(), usedBytes + writer.bytes());
     }
@@ -189,7 +189,7 @@ final class CheckpointWriter {
         ByteBuffer stored = segments.get(txn, number);
         int bytes = stored.remaining();
         if (oldBytes.capacity() < bytes) {
-            oldBytes = DirectBuffers.replace(oldBytes, bytes);
+            oldBytes = NativeMemory.replace(oldBytes, bytes);
         }
         old.open(number, oldBytes.clear().put(stored).flip()); // Copy it, because writes may move LMDB's pages.
         return bytes;
@@ -326,7 +326,7 @@ final class CheckpointWriter {
 
     /** Frees the buffers, after the last checkpoint has ended. */
     void free() {
-        DirectBuffers.free(buffer);
-        DirectBuffers.free(oldBytes);
+        NativeMemory.free(buffer);
+        NativeMemory.free(oldBytes);
     }
 }

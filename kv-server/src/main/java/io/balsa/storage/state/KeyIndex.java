@@ -1,8 +1,8 @@
 package io.balsa.storage.state;
 
+import io.balsa.base.platform.NativeMemory;
 import io.balsa.node.StorageException;
 import io.balsa.raft.Check;
-import io.balsa.storage.lmdb.DirectBuffers;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ final class KeyIndex {
 
     /** Frees the index's memory. No other thread may be reading it, and it is unusable afterwards. */
     void free() {
-        slabs.forEach(DirectBuffers::free);
+        slabs.forEach(NativeMemory::free);
         slabs.clear();
     }
 
@@ -269,7 +269,7 @@ final class KeyIndex {
 
     private ByteBuffer newSlab() {
         try {
-            return ByteBuffer.allocateDirect(SLAB_BUCKETS * BUCKET_BYTES).order(ByteOrder.nativeOrder());
+            return NativeMemory.allocate(SLAB_BUCKETS * BUCKET_BYTES).order(ByteOrder.nativeOrder());
         } catch (OutOfMemoryError full) {
             throw new StorageException(
                     "out of off-heap memory for the index of " + keys + " keys (" + full.getMessage()

@@ -72,7 +72,7 @@ final class LiveRecords {
 
         private View(Txn<ByteBuffer> txn) {
             this.txn = txn;
-            this.transaction = txn.getId();
+            this.transaction = txn.id();
         }
 
         private void countIfIndexed() {

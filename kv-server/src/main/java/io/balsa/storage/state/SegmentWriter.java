@@ -1,6 +1,6 @@
 package io.balsa.storage.state;
 
-import io.balsa.storage.lmdb.DirectBuffers;
+import io.balsa.base.platform.NativeMemory;
 import io.balsa.storage.lmdb.Environments;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -40,7 +40,7 @@ final class SegmentWriter {
     }
 
     private static ByteBuffer buffer(int bytes) {
-        return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
+        return NativeMemory.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private static ByteBuffer reset(ByteBuffer buffer) {
@@ -81,7 +81,7 @@ final class SegmentWriter {
                 dbi.put(txn, layout.segmentKey(number), segment, PutFlags.MDB_APPEND);
             } finally {
                 if (segment.capacity() > defaultBuffer.capacity()) {
-                    DirectBuffers.free(segment);
+                    NativeMemory.free(segment);
                 }
                 segment = reset(defaultBuffer);
             }

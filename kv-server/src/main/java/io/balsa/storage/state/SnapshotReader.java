@@ -50,7 +50,7 @@ final class SnapshotReader implements AutoCloseable {
         this.lastReadNanos = nowNanos;
         this.txn = txn;
         this.view = view;
-        this.transaction = txn.getId();
+        this.transaction = txn.id();
         this.cursor = dbi.openCursor(txn);
         ByteBuffer applied = dbi.get(txn, layout.appliedKey());
         this.index = applied == null ? 0 : layout.readApplied(applied);

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Dbi;
-import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.PutFlags;
@@ -72,7 +71,7 @@ public final class SnapshotWriter implements AutoCloseable {
         Path file = directory.resolve(StoredState.FILE);
         this.layout = new StateLayout(file);
         this.env = Environments.open(directory, mapBytes);
-        this.dbi = env.openDbi((byte[]) null, new DbiFlags[0]);
+        this.dbi = Environments.tree(env);
         this.preallocator = PagePreallocator.open(file, Environments.usedBytes(env));
         this.decoder = new SnapshotDecoder(lastIncluded.index(), this::put);
     }

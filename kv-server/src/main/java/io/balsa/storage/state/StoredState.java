@@ -11,7 +11,6 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
-import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
@@ -52,12 +51,18 @@ public final class StoredState {
     private final EntryId installed;
     private int readers;
 
-    private StoredState(Env<ByteBuffer> env, StateLayout layout, Segments.@Nullable Contents known, Options options) {
+    private StoredState(
+            Env<ByteBuffer> env,
+            Dbi<ByteBuffer> dbi,
+            Txn<ByteBuffer> readTxn,
+            StateLayout layout,
+            Segments.@Nullable Contents known,
+            Options options) {
         this.env = env;
         this.layout = layout;
-        this.dbi = env.openDbi((byte[]) null, new DbiFlags[0]);
+        this.dbi = dbi;
         this.pageBytes = env.stat().pageSize;
-        this.readTxn = env.txnRead();
+        this.readTxn = readTxn;
         ByteBuffer applied = dbi.get(readTxn, layout.appliedKey());
         if (applied == null && dbi.stat(readTxn).entries > 0) {
             throw Corruption.found(layout.file(), "the checkpoint's index", "it is missing");
@@ -70,7 +75,7 @@ public final class StoredState {
         this.installed = end == null ? EntryId.NONE : layout.readInstalled(end);
         Segments segments = new Segments(dbi, layout);
         Segments.Contents contents = known == null ? segments.read(readTxn, options.hashMask()) : known;
-        this.live = new LiveRecords(contents.index(), readTxn.getId());
+        this.live = new LiveRecords(contents.index(), readTxn.id());
         readTxn.reset();
         this.index = contents.index();
         this.mapped = new MappedSegments(number -> segment(segments, number));
@@ -87,7 +92,16 @@ public final class StoredState {
         StateLayout layout = new StateLayout(directory.resolve(FILE));
         MetaPages.verify(layout.file());
         Env<ByteBuffer> env = Environments.open(directory, options.mapBytes());
-        return Environments.handOver(env, layout.file(), () -> new StoredState(env, layout, known, options));
+        return Environments.handOver(env, layout.file(), () -> {
+            Dbi<ByteBuffer> dbi = Environments.tree(env);
+            Txn<ByteBuffer> readTxn = env.txnRead();
+            try {
+                return new StoredState(env, dbi, readTxn, layout, known, options);
+            } catch (RuntimeException failure) {
+                readTxn.close();
+                throw failure;
+            }
+        });
     }
 
     /** Returns a copy of the key's value, or null if the key does not exist. */
@@ -260,8 +274,8 @@ public final class StoredState {
     }
 
     /**
-     * Closes LMDB and returns true, unless a checkpoint does not finish within the timeout. LMDB then stays open until
-     * the process exits, because closing it during a commit would crash the process.
+     * Closes LMDB and returns true, unless a checkpoint does not finish within the timeout or a snapshot is still being
+     * read. LMDB then stays open until the process exits, because closing it would crash the process.
      */
     boolean close(long timeoutMillis) {
         if (!checkpointer.stop(timeoutMillis)) {
@@ -271,7 +285,11 @@ public final class StoredState {
         index.free();
         reclaimer.close();
         readTxn.close();
-        env.close();
+        try {
+            env.close();
+        } catch (Env.EnvInUseException stillRead) {
+            return false;
+        }
         return true;
     }
 }

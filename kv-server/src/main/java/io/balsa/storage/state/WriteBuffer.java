@@ -1,6 +1,6 @@
 package io.balsa.storage.state;
 
-import io.balsa.storage.lmdb.DirectBuffers;
+import io.balsa.base.platform.NativeMemory;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ final class WriteBuffer {
             return null;
         }
         allocatedBytes += SLAB_BYTES;
-        return ByteBuffer.allocateDirect(SLAB_BYTES);
+        return NativeMemory.allocate(SLAB_BYTES);
     }
 
     boolean isExhausted() {
@@ -48,7 +48,7 @@ final class WriteBuffer {
     /** Frees the unused slabs beyond {@code keptBytesMax}. */
     void trim(long keptBytesMax) {
         while ((long) spareSlabs.size() * SLAB_BYTES > keptBytesMax) {
-            DirectBuffers.free(spareSlabs.pop());
+            NativeMemory.free(spareSlabs.pop());
             allocatedBytes -= SLAB_BYTES;
         }
     }

@@ -2,12 +2,12 @@ package io.balsa.kv.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.base.platform.NativeMemory;
 import io.balsa.fuzz.RandomInputs;
 import io.balsa.fuzz.Randomized;
 import io.balsa.kv.Change;
 import io.balsa.kv.Key;
 import io.balsa.kv.RandomCommands;
-import io.balsa.storage.lmdb.DirectBuffers;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,7 +165,7 @@ class ChangeLogTest {
     /** A reader on another thread sees whole changes, in order, or is told that it was too slow. */
     @Test
     void concurrentReaderSeesCompleteChangesInOrderWhileBlocksAreFreed() throws InterruptedException {
-        ChangeLog log = new ChangeLog(64 << 10, DirectBuffers::free);
+        ChangeLog log = new ChangeLog(64 << 10, new ChangeLog.Memory(NativeMemory::allocate, NativeMemory::free));
         AtomicBoolean done = new AtomicBoolean();
         AtomicLong read = new AtomicLong();
         AtomicReference<String> wrong = new AtomicReference<>("it threw");
@@ -221,7 +221,8 @@ class ChangeLogTest {
     @Test
     void blocksAreReusedWithinTheLimitAndFreedBeyondIt() {
         long[] freedBytes = {0};
-        ChangeLog log = new ChangeLog(BYTES_MAX, buffer -> freedBytes[0] += buffer.capacity());
+        ChangeLog log = new ChangeLog(
+                BYTES_MAX, new ChangeLog.Memory(ByteBuffer::allocate, buffer -> freedBytes[0] += buffer.capacity()));
         for (int revision = 1; revision <= 200; revision++) {
             put(log, revision, "spans several blocks", new byte[600]);
         }

@@ -105,7 +105,7 @@ final class MetaPagesTest {
     void bitFlipInAnLmdbTransactionIdIsDetectedWithAMultiLevelFreeList() throws IOException {
         Path path = Files.createDirectory(directory.resolve("reader"));
         try (Env<ByteBuffer> env = Environments.open(path, MAP_BYTES, MAP_BYTES, EnvFlags.MDB_NOTLS)) {
-            Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null);
+            Dbi<ByteBuffer> dbi = Environments.tree(env);
             ByteBuffer bytes = ByteBuffer.allocateDirect(8);
             dbi.put(bytes, bytes);
             try (Txn<ByteBuffer> reader = env.txnRead()) {
@@ -113,7 +113,7 @@ final class MetaPagesTest {
                     bytes.putInt(0, i);
                     dbi.put(bytes, bytes);
                 }
-                assertThat(reader.getId()).isLessThan(400);
+                assertThat(reader.id()).isLessThan(400);
             }
             refusesEveryFlip(401, Files.readAllBytes(path.resolve("data.mdb")));
         }

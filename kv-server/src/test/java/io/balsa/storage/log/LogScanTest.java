@@ -88,7 +88,7 @@ final class LogScanTest {
         ByteBuffer key = ByteBuffer.allocateDirect(Long.BYTES).order(ByteOrder.nativeOrder());
         key.putLong(0, index);
         try (Env<ByteBuffer> env = Environments.open(directory, MAP_BYTES, MAP_BYTES, EnvFlags.MDB_NOTLS)) {
-            env.openDbi((byte[]) null, DbiFlags.MDB_INTEGERKEY).put(key, value);
+            Environments.tree(env, DbiFlags.MDB_INTEGERKEY).put(key, value);
         }
     }
 
@@ -111,7 +111,7 @@ final class LogScanTest {
         EntryCodec codec = new EntryCodec(directory);
         ByteBuffer key = ByteBuffer.allocateDirect(Long.BYTES).order(ByteOrder.nativeOrder());
         try (Env<ByteBuffer> env = Environments.open(directory, MAP_BYTES, MAP_BYTES, EnvFlags.MDB_NOTLS)) {
-            Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null, DbiFlags.MDB_INTEGERKEY);
+            Dbi<ByteBuffer> dbi = Environments.tree(env, DbiFlags.MDB_INTEGERKEY);
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
                 for (List<LogEntry> block : blocks) {
                     int bytes = EntryCodec.BLOCK_HEADER_BYTES;

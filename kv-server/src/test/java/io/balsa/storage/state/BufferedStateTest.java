@@ -345,7 +345,7 @@ final class BufferedStateTest {
         state.close();
         StateLayout tables = new StateLayout(directory.resolve(StoredState.FILE));
         try (Env<ByteBuffer> env = Environments.open(directory, MAP_BYTES, MAP_BYTES)) {
-            Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null);
+            Dbi<ByteBuffer> dbi = Environments.tree(env);
             dbi.put(
                     tables.storedKey(KeyNode.ROOT.row(bytes("b"))),
                     ByteBuffer.allocateDirect(StateLayout.CHECKSUM_BYTES));

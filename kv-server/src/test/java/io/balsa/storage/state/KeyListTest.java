@@ -38,7 +38,7 @@ final class KeyListTest {
     @BeforeEach
     void open(@TempDir Path directory) {
         env = Environments.open(directory, 1 << 30, 1 << 30);
-        dbi = env.openDbi((byte[]) null);
+        dbi = Environments.tree(env);
         txn = env.txnWrite();
         list = new KeyList(dbi, layout, txn);
     }

@@ -2,6 +2,7 @@ package io.balsa.storage.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.base.platform.NativeMemory;
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
@@ -33,9 +34,10 @@ final class StateMemoryTest {
 
     private static long directBytes() {
         return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .filter(pool -> pool.getName().equals("direct"))
-                .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                .sum();
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum()
+                + NativeMemory.usedBytes();
     }
 
     @Test

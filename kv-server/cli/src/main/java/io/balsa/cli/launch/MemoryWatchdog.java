@@ -1,5 +1,6 @@
 package io.balsa.cli.launch;
 
+import io.balsa.base.platform.NativeMemory;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
@@ -129,9 +130,10 @@ final class MemoryWatchdog {
         return jvm.totalMemory() - jvm.freeMemory() >= jvm.maxMemory() / 100 * percent;
     }
 
-    /** Exits if direct memory stays full. The JDK and Netty count their buffers separately, against the same limit. */
+    /** Exits if direct memory stays full. The JDK, Netty and the store count their buffers separately, against the same limit. */
     private void checkDirectMemory(long now) {
         long used = Math.max(directBuffers.getMemoryUsed(), PlatformDependent.usedDirectMemory());
+        used = Math.max(used, NativeMemory.usedBytes());
         if (used <= PlatformDependent.maxDirectMemory() - DIRECT_CHUNK_BYTES) {
             directIsFull = false;
         } else if (!directIsFull) {

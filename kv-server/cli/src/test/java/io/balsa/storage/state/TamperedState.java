@@ -5,7 +5,6 @@ import io.balsa.storage.lmdb.Environments;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.lmdbjava.Dbi;
-import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
@@ -25,7 +24,7 @@ public final class TamperedState {
         Path state = directory.resolve("state");
         StateLayout tables = new StateLayout(state.resolve(StoredState.FILE));
         try (Env<ByteBuffer> env = Environments.open(state, MAP_BYTES, MAP_BYTES)) {
-            Dbi<ByteBuffer> dbi = env.openDbi((byte[]) null, new DbiFlags[0]);
+            Dbi<ByteBuffer> dbi = Environments.tree(env);
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
                 byte[] record = Reference.record(key);
                 Segments segments = new Segments(dbi, tables);

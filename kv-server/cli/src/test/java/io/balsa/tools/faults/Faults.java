@@ -228,12 +228,7 @@ public final class Faults {
         } else {
             Path classes = Files.createDirectories(work.resolve(plant.name()));
             plant.compile(JAR.toString(), classes);
-            java.addAll(List.of(
-                    "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                    "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                    "-cp",
-                    classes + File.pathSeparator + JAR,
-                    "io.balsa.Main"));
+            java.addAll(List.of("-cp", classes + File.pathSeparator + JAR, "io.balsa.Main"));
         }
         return Cluster.start(work, LOGS.resolve(name), java, opened);
     }

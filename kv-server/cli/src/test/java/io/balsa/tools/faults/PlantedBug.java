@@ -23,10 +23,8 @@ public enum PlantedBug {
             "commits are not flushed",
             new Patch(
                     "storage/lmdb/Environments.java",
-                    ".open(name, MODE, flags);",
-                    ".open(name, MODE, java.util.stream.Stream.concat("
-                            + "java.util.Arrays.stream(flags), java.util.stream.Stream.of(EnvFlags.MDB_NOSYNC))"
-                            + ".toArray(EnvFlags[]::new));"),
+                    ".flags(flags)\n",
+                    ".flags(EnvFlags.MDB_NOTLS, EnvFlags.MDB_NOSYNC)\n"),
             new Patch("storage/log/WriteAheadLog.java", "file.force(false);", "")),
     IGNORES_FAILED_COMMIT(
             "a failed commit is ignored", IgnoredFailures.COMMIT, IgnoredFailures.APPEND, IgnoredFailures.CHECKPOINT),
