@@ -80,7 +80,7 @@
     <zookeeper.version>3.10.0</zookeeper.version>
     <curator.version>5.9.0</curator.version>
 
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
