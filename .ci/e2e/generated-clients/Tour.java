@@ -58,7 +58,7 @@ public final class Tour {
         Listing page = list(null, null);
         expect(page.getItems().get(0).getValue(), "Zoë");
         expect(list(page.getCursor(), "true").getItems().get(0).getKey(), "java/binary");
-        WatchAnswer changes = keys.watch(List.of("java/"), null, null, revision, null, null, "30s", null, null, null);
+        WatchAnswer changes = keys.watch(List.of("java/"), null, null, null, revision, null, null, "30s", null, null, null);
         expect(changes.getEvents().get(0).getValue(), "Zoë");
         return revision;
     }
@@ -97,7 +97,7 @@ public final class Tour {
         expect(new LeasesApi(client).keepLeaseAlive(fence, null, null, null, null, null).getLease(), fence);
         put("java/fenced", new byte[1], "java=" + fence);
         locks.releaseLock("java", fence, null, null, null, null, null);
-        expect(locks.getLock("java", null, null, null, null, null, null, null).getFence(), waiter);
+        expect(locks.getLock("java", null, null, null, null, null, null, null, null).getFence(), waiter);
         expectStatus(409, () -> put("java/fenced", new byte[1], "java=" + fence));
     }
 
@@ -109,7 +109,7 @@ public final class Tour {
     }
 
     private long put(String key, byte[] value, String fence) throws ApiException {
-        return keys.putKey(key, "true", null, null, null, null, null, null, null, null, fence, null, null, value).getModRevision();
+        return keys.putKey(key, "true", null, null, null, null, null, null, null, null, null, fence, null, null, value).getModRevision();
     }
 
     private KeyValue get(String key) throws ApiException {
@@ -118,7 +118,7 @@ public final class Tour {
 
     private Listing list(String cursor, String keysOnly) throws ApiException {
         return keys.callList(
-                null, "java/", null, null, 1, cursor, keysOnly, null, null, null, null, null, null, null, null, null, null);
+                null, "java/", null, null, 1, cursor, keysOnly, null, null, null, null, null, null, null, null, null, null, null);
     }
 
     private static void expect(Object actual, Object expected) {
