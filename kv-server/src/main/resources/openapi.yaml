@@ -1013,12 +1013,6 @@ paths:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
-        - name: Kv-Combine-Renewals
-          in: header
-          description: |
-            With `true`, a batch of only `keepalive` operations may raise the cluster's command version to 11, after which no
-            server can return to release 0.9.0. From then on, all concurrent renewals of one token share a log entry.
-          schema: {type: string, enum: ['true', 'false']}
       requestBody:
         description: The batch, at most 1.5 MiB. It is read as JSON unless the content type is `application/vnd.balsa.batch`.
         required: true

@@ -16,8 +16,7 @@ import java.util.Objects;
  * each round.
  *
  * <p>A party counts only if it is alive after the last one has arrived, so a crashed party and its restarted process do
- * not count twice. A client of release 0.9.0 or earlier does not check this: it opens the barrier for all parties even
- * if one has crashed in the last 15 seconds.
+ * not count twice.
  *
  * <p>Each party is stored as keys with a lease under {@code barriers/NAME/}.
  */

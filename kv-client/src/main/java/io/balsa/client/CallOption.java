@@ -128,7 +128,7 @@ public final class CallOption {
      *
      * <p>This option applies to {@code put}, {@code update} and {@code compareAndSet}, and needs the permissions to read
      * and write the key. Reads and deletes ignore it. Other writes to keys reject it, as does a call with {@link #ttl}
-     * or {@link #lease(Lease) lease}. Servers of release 0.9.0 and earlier reject it with the code {@code bad_request}.
+     * or {@link #lease(Lease) lease}.
      *
      * @return the option
      * @see Txn#putKeepingLease(String, String)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Semaphores and read locks where the transaction that takes a permit cannot run. */
 @Timeout(120)
@@ -27,11 +27,9 @@ final class PermitFallbackTest {
     private final AtomicLong revision = new AtomicLong(1_000);
 
     @ParameterizedTest
-    @CsvSource({"semaphore,cluster", "semaphore,proxy", "read,cluster", "read,proxy"})
-    void aRejectedTransactionIsReplacedByAFencedAppendAndNotTriedEachTime(String recipe, String rejectedBy)
-            throws IOException {
-        Response rejection = rejectedBy.equals("proxy") ? Response.html(403) : UNSUPPORTED;
-        try (FakeServer server = new FakeServer(request -> isTxn(request) ? rejection : respond(request));
+    @ValueSource(strings = {"semaphore", "read"})
+    void aTransactionThatAProxyRejectsIsReplacedByAFencedAppendAndNotTriedEachTime(String recipe) throws IOException {
+        try (FakeServer server = new FakeServer(request -> isTxn(request) ? Response.html(403) : respond(request));
                 BalsaClient client = connect(server)) {
             for (int i = 0; i < ACQUISITIONS; i++) {
                 try (Permit permit = acquire(client, recipe)) {

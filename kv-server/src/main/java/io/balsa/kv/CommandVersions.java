@@ -87,10 +87,11 @@ public final class CommandVersions {
     public static final int ETCD_CLIENTS = 12;
 
     /**
-     * The version that every server supports. A cluster starts at {@link #INITIAL}, or at the version of its stored data,
-     * and its first leader raises it to this one.
+     * The version that every server supports: a peer without it is rejected. A cluster starts at {@link #INITIAL}, or at
+     * the version of its stored data, and its first leader raises it to this one. A leader of release 0.10.0 supports this
+     * version, but may leave the cluster at 10.
      */
-    public static final int FLOOR = 10;
+    public static final int FLOOR = 11;
 
     /** The newest version that this build supports. */
     public static final int NEWEST = 12;

@@ -37,10 +37,7 @@ final class RenewalRound {
         String body = renewals.stream()
                 .map(renewal -> "{\"op\":\"keepalive\",\"lease\":" + renewal.lease() + "}")
                 .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
-        carrier.send(
-                pools.request(
-                        "POST /v1/batch", body, "Content-Type: application/json\r\n", "Kv-Combine-Renewals: true\r\n"),
-                this::received);
+        carrier.send(pools.request("POST /v1/batch", body, "Content-Type: application/json\r\n"), this::received);
     }
 
     private void received(Reply batch) {

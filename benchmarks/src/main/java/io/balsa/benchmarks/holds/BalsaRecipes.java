@@ -10,7 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Uses only methods that the client of release 0.9.0 has too. */
+/** Uses only methods that the client of release 0.10.0 has too. */
 final class BalsaRecipes implements Recipes {
     private static final Duration WAIT = Duration.ofHours(1);
 

@@ -27,7 +27,7 @@ final class ReleasedExchangesTest {
     private static final String SELECTORS_RAISED = "GET /v1/limits: $.watchSelectors was 16 and is 64";
     private static final String PIPELINING_LOWERED = "GET /v1/limits: $.pipelinedRequests was 16 and is 1";
 
-    /** A new cluster's first leader now raises the command version, which changes the membership revision. */
+    /** A new cluster's first leader raises the command version to today's floor. */
     private static final Pattern VERSION_RAISED = Pattern.compile(
             "GET /v1/(status|cluster\\S*): (\\S+\\.(commandVersion|membershipRevision)|the header ETag) was .*");
 

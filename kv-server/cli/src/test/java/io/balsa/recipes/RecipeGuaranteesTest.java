@@ -196,21 +196,6 @@ final class RecipeGuaranteesTest {
         }
     }
 
-    /** Release 0.9.0 never confirms, and opens the barrier when it sees enough parties. */
-    @Test
-    void partyPassesWhenAnOlderClientOpensTheBarrier() {
-        try (Lease older = client.lease(LONG)) {
-            client.append("barriers/mixed/party/", "2", CallOption.lease(older));
-            CompletableFuture<Void> newer = arrive("mixed");
-            RecipeServer.eventually(
-                    () -> layout("barriers/mixed/").equals(List.of("party/N=2", "party/N=2", "seen/N=N")));
-
-            client.put("barriers/mixed/open", "2", CallOption.lease(older));
-
-            assertThat(newer).succeedsWithin(LONG);
-        }
-    }
-
     private static CompletableFuture<Void> arrive(String barrier) {
         return CompletableFuture.runAsync(
                 () -> client.barrier(barrier, 2).await(LONG), task -> new Thread(task).start());

@@ -36,7 +36,6 @@ final class AcceptedConnection {
     private long lastReadNanos;
     private long pings;
     private boolean isClosed;
-    private boolean hasRequestedUuid;
     private long helloTimer;
     private int requestsInFlight;
 
@@ -154,11 +153,6 @@ final class AcceptedConnection {
             Hello identity = acceptor.helloTo(hello.from(), false).withoutClusterUuid();
             Wire.write(socket, Hello.LENGTH_MAX + Frame.PREFIX_BYTES, identity::encode)
                     .onComplete(written -> acceptor.dismiss(this));
-            return;
-        }
-        if (hello.offersClusterUuid() && !hasRequestedUuid) {
-            hasRequestedUuid = true;
-            Wire.write(socket, Frame.HEADER_BYTES, out -> Frame.empty(out, Frame.UUID_WANTED));
             return;
         }
         String refusal = acceptor.admitDialler(this, hello);

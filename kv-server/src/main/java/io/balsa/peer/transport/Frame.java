@@ -56,9 +56,6 @@ final class Frame {
     /** See {@link StallNotices}. */
     static final byte STALLED = 23;
 
-    /** The acceptor's request for a second {@link Hello}, with the cluster UUID. It has no body. */
-    static final byte UUID_WANTED = 24;
-
     private Frame() {}
 
     /** Returns whether {@code frame} has this kind and no body. */

@@ -28,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A hello without a rejection reason carries {@value #PROCESS_PREFIX} and a process ID in that field. A response has
  * a process ID only if the dialler sent one.
  *
- * <p>A dialler may omit the cluster UUID, and end its process ID with {@value #OFFERS_UUID}. The acceptor then responds
- * with {@link Frame#UUID_WANTED}, and both sides send a hello with that field.
- *
  * @param from the sender
  * @param to the intended recipient
  * @param dataDirectoryId the random ID of the sender's data directory, which changes if its disk is wiped
@@ -66,7 +63,6 @@ record Hello(
     static final int COMMAND_VERSION_MAX = 127;
 
     static final String LEARNER_SUFFIX = "/learner";
-    static final String OFFERS_UUID = "+uuid";
 
     /** The cluster ID of an {@link #identityQuery}. */
     private static final String QUERY = "(none: this is a harmless identity query)";
@@ -138,11 +134,6 @@ record Hello(
                 reason,
                 process,
                 uuid);
-    }
-
-    /** Returns whether the sender would repeat this hello with its cluster UUID. */
-    boolean offersClusterUuid() {
-        return clusterUuid == null && processId.endsWith(OFFERS_UUID);
     }
 
     String clusterUuidOrEmpty() {

@@ -65,7 +65,7 @@ final class CommandVersionTest extends TransportFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"11, 11", "1, 10"})
+    @CsvSource({"12, 12", "10, 11", "1, 11"})
     void serverBelowTheClustersVersionOrTheFloorIsRejectedAndBothSidesLogWhy(int inUse, int required) throws Exception {
         Server newer = knowing(NEXT, N1);
         newer.transport.membership(requiring(inUse));

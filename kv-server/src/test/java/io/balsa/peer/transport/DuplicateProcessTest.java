@@ -1,5 +1,6 @@
 package io.balsa.peer.transport;
 
+import static io.balsa.kv.CommandVersions.FLOOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.raft.Member;
@@ -170,7 +171,7 @@ final class DuplicateProcessTest extends TransportFixture {
 
     private static Hello hello(HostAndPort address, String processId) {
         return new Hello(
-                N2, N1, "home", DIRECTORY, address.toString(), "http://n2", "", 0, false, 10, "", processId, null);
+                N2, N1, "home", DIRECTORY, address.toString(), "http://n2", "", 0, false, FLOOR, "", processId, null);
     }
 
     private static void await(Callable<Boolean> condition) {

@@ -1,5 +1,6 @@
 package io.balsa.peer.transport;
 
+import static io.balsa.kv.CommandVersions.FLOOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -65,20 +66,6 @@ final class PeerHandshakeTest extends TransportFixture {
         assertThat(second.transport.isConnectedTo(N1)).isFalse();
     }
 
-    /** This is how 0.9.0 dials. */
-    @Test
-    void diallerThatOmitsTheClusterUuidIsAskedForIt() throws Exception {
-        Server first = new Server(N1, "home");
-        first.clusterUuid = "one";
-        String process = "p" + Hello.OFFERS_UUID;
-        try (RawPeer peer = RawPeer.dial(first.port)) {
-            peer.send(new Hello(N2, N1, "home", "d", "", "", "", 0, false, 10, "", process, null));
-            assertThat(Frame.isEmpty(peer.readFrame(), Frame.UUID_WANTED)).isTrue();
-            peer.send(new Hello(N2, N1, "home", "d", "", "", "", 0, false, 10, "", process, "two"));
-            assertThat(peer.readHello().rejection()).isNotEmpty();
-        }
-    }
-
     @Test
     void duplicateIdWrongRecipientAndOtherProtocolVersionAreRejected() throws Exception {
         Server first = new Server(N1, "home");
@@ -88,7 +75,7 @@ final class PeerHandshakeTest extends TransportFixture {
         assertThat(double_.awaitClose()).isTrue();
 
         RawPeer lost = RawPeer.dial(first.port);
-        lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, 10, "", "", null));
+        lost.send(new Hello(N2, N3, "home", "d", "", "", "", 0, false, FLOOR, "", "", null));
         assertThat(lost.readHello().rejection()).startsWith("n2 expected n3 at this address but found n1");
         assertThat(lost.awaitClose()).isTrue();
 

@@ -1,5 +1,6 @@
 package io.balsa.peer.transport;
 
+import static io.balsa.kv.CommandVersions.FLOOR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -107,7 +108,7 @@ final class StaleDnsTest extends TransportFixture {
     private PeerSource advertising(String host) {
         return new PeerSource(
                 LOOPBACK,
-                new Hello(N2, N1, "home", "data-n2", at(host).toString(), "", "", 0, false, 10, "", "p", null));
+                new Hello(N2, N1, "home", "data-n2", at(host).toString(), "", "", 0, false, FLOOR, "", "p", null));
     }
 
     private static void assertReaches(Server from, Server to) {
@@ -185,7 +186,7 @@ final class StaleDnsTest extends TransportFixture {
                 try (RawPeer dialler = new RawPeer(unrelated.accept())) {
                     assertThat(dialler.readHello()).isEqualTo(Hello.identityQuery(N1));
                     dialler.send(new Hello(
-                            N2, N1, "home", "other-data", at(NAME).toString(), "", "", 0, false, 10, "", "", null));
+                            N2, N1, "home", "other-data", at(NAME).toString(), "", "", 0, false, FLOOR, "", "", null));
                 }
             }
         }

@@ -1,11 +1,11 @@
 package io.balsa.peer.transport;
 
+import static io.balsa.kv.CommandVersions.FLOOR;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.balsa.kv.CommandVersions;
 import io.balsa.node.SpaceAlarm;
 import io.balsa.process.Ports;
 import io.balsa.raft.Envelope;
@@ -46,7 +46,7 @@ abstract class TransportFixture {
     final LogLines logLines = new LogLines();
 
     /** The command version of servers created after it is set. */
-    int commandVersion = CommandVersions.FLOOR;
+    int commandVersion = FLOOR;
 
     /** The TLS settings of servers created after it is set, or null for plaintext. */
     @Nullable
@@ -210,7 +210,7 @@ abstract class TransportFixture {
     }
 
     Hello helloToFirst(NodeId from) {
-        return new Hello(from, N1, "home", "data-raw", "", "http://raw", "", 0, false, 10, "", "", null);
+        return new Hello(from, N1, "home", "data-raw", "", "http://raw", "", 0, false, FLOOR, "", "", null);
     }
 
     static List<Long> terms(Queue<Envelope> received, NodeId from) {

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
-/** Uses Balsa's Java client with its defaults, and only methods that the client of release 0.9.0 has too. */
+/** Uses Balsa's Java client with its defaults, and only methods that the client of release 0.10.0 has too. */
 final class BalsaStore implements Store {
     private static final int LARGE_PAGE = 1_000;
     private static final int DELETED_PER_CALL = 10_000;

@@ -28,7 +28,7 @@ final class BatchRequest {
         }
         RequestTarget target =
                 RequestTarget.path("/v1/batch").with(queue.consistency).withTimeout(timeout);
-        return new HttpTransport.Request("POST", target.toString(), headers(queue, format, operations), body);
+        return new HttpTransport.Request("POST", target.toString(), headers(format, operations), body);
     }
 
     static HttpTransport.Request empty(BatchFormat format) {
@@ -39,8 +39,7 @@ final class BatchRequest {
      * Returns the headers of a batch: the oldest {@code Idempotency-Since} revision of its operations, and the observer
      * headers of the first operation that has any.
      */
-    private static Map<String, String> headers(
-            BatchEntry.Queue queue, BatchFormat format, List<BatchedExchange> operations) {
+    private static Map<String, String> headers(BatchFormat format, List<BatchedExchange> operations) {
         long since = Long.MAX_VALUE;
         Map<String, String> added = Map.of();
         for (BatchedExchange operation : operations) {
@@ -48,17 +47,13 @@ final class BatchRequest {
             IdempotencyKey idempotencyKey = operation.batchEntry.idempotencyKey();
             since = idempotencyKey == null ? since : Math.min(since, idempotencyKey.since());
         }
-        boolean renews = queue == BatchEntry.Queue.RENEWALS;
-        if (since == Long.MAX_VALUE && added.isEmpty() && !renews) {
+        if (since == Long.MAX_VALUE && added.isEmpty()) {
             return format.headers();
         }
         Map<String, String> headers = new HashMap<>(added);
         headers.putAll(format.headers());
         if (since != Long.MAX_VALUE) {
             headers.put(Precondition.SINCE, String.valueOf(since));
-        }
-        if (renews) {
-            headers.put("Kv-Combine-Renewals", "true");
         }
         return headers;
     }

@@ -44,9 +44,6 @@ import org.jspecify.annotations.Nullable;
  *       transaction that checks that their keys still exist.
  * </ol>
  *
- * <p>Clients of release 0.9.0 never confirm. Nobody waits for them in vain, because they open the barrier themselves
- * after step 1.
- *
  * <p>To withdraw, a party first revokes its lease, which deletes its key, and then reads {@code open}. It therefore
  * never reports a failure if the barrier opened while its key existed.
  */

@@ -37,11 +37,11 @@ import org.jspecify.annotations.Nullable;
  * leaves the queue.
  */
 final class PermitAttempt {
-    /** A server is not upgraded yet. */
-    private static final Set<String> UNKNOWN_TO_SERVERS = Set.of("bad_request", "not_known_to_all");
-
-    /** The servers cannot run this one transaction: there are too many keys, or the store is full. */
-    private static final Set<String> OVER_LIMIT = Set.of("too_large", "space_quota");
+    /**
+     * The servers cannot run this one transaction: there are too many keys, the store is full, or a leader of release
+     * 0.10.0 cannot activate command version 11 because it has not seen every member.
+     */
+    private static final Set<String> CANNOT_RUN = Set.of("too_large", "space_quota", "not_known_to_all");
 
     private final ClientParts parts;
     private final LockSpec lock;
@@ -58,7 +58,7 @@ final class PermitAttempt {
         this.permits = queue.permits();
         this.entry = entry == null ? null : ((HeldLock) entry).lease();
         this.features = parts.calls().cluster().features();
-        this.isSupported = features.has(null, Feature.TRANSACTIONS) && features.has(null, Feature.PERMITS);
+        this.isSupported = features.has(null, Feature.TRANSACTIONS);
         List<TxnStep> then = new ArrayList<>();
         if (entry != null) {
             then.add(TxnStep.unlock(lock.name(), entry.fence()));
@@ -120,9 +120,7 @@ final class PermitAttempt {
             }
             if (FailureCodes.isFromProxy(failure)) {
                 features.markMissing(null, Feature.TRANSACTIONS); // If it was applied after all, it is being undone.
-            } else if (isRefusal && UNKNOWN_TO_SERVERS.contains(failure.code())) {
-                features.markMissing(null, Feature.PERMITS);
-            } else if (!(isRefusal ? OVER_LIMIT.contains(failure.code()) : FailureCodes.isTransient(failure))) {
+            } else if (!(isRefusal ? CANNOT_RUN.contains(failure.code()) : FailureCodes.isTransient(failure))) {
                 throw failure;
             }
             isSupported = false;

@@ -20,14 +20,12 @@ public final class ServerFeatures {
     /** An older log index is refreshed before use, because the servers may have evicted sessions since then. */
     private static final long SINCE_AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** A feature that can be missing. It is tried again after a while, because proxies are reconfigured and servers upgraded. */
+    /** A feature that can be missing. It is tried again after a while, because proxies are reconfigured. */
     public enum Feature {
         BATCHES(10),
         BINARY_BATCHES(60),
         /** Any proxy passes {@code POST /v1/txn}. */
-        TRANSACTIONS(60),
-        /** All members support the transaction that takes a permit. */
-        PERMITS(10);
+        TRANSACTIONS(60);
 
         private final long retryNanos;
 

@@ -38,10 +38,7 @@ final class RenewalRoundsTest {
                 assertThat(leases)
                         .allSatisfy(lease -> assertThat(lease.remaining()).isGreaterThan(leastLeft));
             }
-            assertThat(settled).hasSize(4).allSatisfy(sent -> {
-                assertThat(renewals(sent)).isEqualTo(40);
-                assertThat(sent.request.headers()).containsEntry("Kv-Combine-Renewals", "true");
-            });
+            assertThat(settled).map(RenewalRoundsTest::renewals).containsExactly(40, 40, 40, 40);
         }
     }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CachedPrefix;
+import io.balsa.kv.CommandVersions;
 import io.balsa.storage.datadir.IncompleteMarker;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
@@ -230,7 +231,7 @@ final class RecoveryTest {
         restore(0, backup, "restored");
         n1.start("restored");
         assertThat(n1.get(path).path("value").asString()).isEqualTo("kept");
-        assertThat(n1.get("/v1/status").findValue("commandVersion").asInt()).isEqualTo(10);
+        assertThat(n1.get("/v1/status").findValue("commandVersion").asInt()).isEqualTo(CommandVersions.FLOOR);
         n2.start("n2", "--join");
         eventually(() -> n1.add(n2).statusCode() == 201);
         assertCatchesUp(n2, n1);

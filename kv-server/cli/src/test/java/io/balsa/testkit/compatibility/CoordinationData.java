@@ -65,11 +65,11 @@ public final class CoordinationData {
                 .succeedAt(server);
         writeSessions(server, name);
         stepDown(server, name + "-moved");
-        combinedRenewal(server);
         lockTransaction(server, name + "-shared");
+        combinedRenewal(server);
     }
 
-    /** Renews two leases with one log entry of command version 11. */
+    /** Renews two leases with one log entry. Command version 11 must be active. */
     private void combinedRenewal(ServerProcess server) throws IOException, InterruptedException {
         List<String> renewals = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
@@ -78,7 +78,7 @@ public final class CoordinationData {
             reads.add(Exchange.of("GET /v1/leases/" + lease, ""));
         }
         String batch = "{\"operations\":[" + String.join(",", renewals) + "]}";
-        Exchange.of("POST /v1/batch", batch, "Kv-Combine-Renewals: true").succeedAt(server);
+        Exchange.of("POST /v1/batch", batch).succeedAt(server);
     }
 
     /** Tests a lock, counts keys, appends with a TTL and releases the lock, in one transaction of command version 11. */

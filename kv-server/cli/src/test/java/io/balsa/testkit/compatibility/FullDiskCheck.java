@@ -39,7 +39,6 @@ public final class FullDiskCheck implements AutoCloseable {
         try (FullDiskCheck check = mounted(work)) {
             ServerProcess old = check.start(released);
             int keys = check.fill(old, true);
-            check.awaitCommandVersion(old, CommandVersions.FLOOR);
             old.kill();
             ServerProcess server = check.start(current);
             check.awaitCommandVersion(server, CommandVersions.UNRECORDED_VALUES);

@@ -85,10 +85,7 @@ public final class BatchService implements Service {
         Node node = gateway.node(exchange);
         if (operations.stream().allMatch(BatchOperation::isRenewal)) {
             exchange.admitMoreRenewals(more);
-            node = renewals.batching(
-                    node,
-                    responses.callers.credential(exchange),
-                    exchange.head().wantsCombinedRenewals());
+            node = renewals.batching(node, responses.callers.credential(exchange));
         } else {
             exchange.admitMoreRequests(more);
         }

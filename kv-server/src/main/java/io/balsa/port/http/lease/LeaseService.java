@@ -72,7 +72,7 @@ public final class LeaseService implements Service {
         exchange.admit();
         Renewal renewal = new Renewal(LeaseParameters.id(exchange.variable()), exchange.startNanos());
         gateway.write(
-                renewals.batching(gateway.node(exchange), gateway.responses.callers.credential(exchange), false),
+                renewals.batching(gateway.node(exchange), gateway.responses.callers.credential(exchange)),
                 renewal.command(),
                 new SingleWrite(gateway, exchange, renewal));
     }

@@ -51,10 +51,8 @@ public final class RenewalBatcher {
      * including a renewal with an idempotency key.
      *
      * @param target a node that acts as {@code caller}
-     * @param mayRaiseVersion whether these renewals may raise the cluster's command version, which ends its ability to
-     *     run an earlier release
      */
-    public Node batching(Node target, Credential caller, boolean mayRaiseVersion) {
+    public Node batching(Node target, Credential caller) {
         return new DelegatingNode(target) {
             @Override
             public void write(WriteRequest request, Consumer<WriteResult> reply) {
@@ -62,7 +60,6 @@ public final class RenewalBatcher {
                     if (CommandCodec.decode(request.command()) instanceof LeaseCommand.KeepAlive renewal) {
                         Group group = groupOf(new Sender(caller, target.forwards(), request.timeoutMillis()), target);
                         group.renewals.add(new Delayed(renewal.lease(), request, reply));
-                        group.mayRaiseVersion |= mayRaiseVersion;
                     } else {
                         target.write(request, reply);
                     }
@@ -93,7 +90,6 @@ public final class RenewalBatcher {
         private final Sender sender;
         private final Node node;
         private final List<Delayed> renewals = new ArrayList<>();
-        private boolean mayRaiseVersion;
 
         Group(Sender sender, Node node) {
             this.sender = sender;
@@ -101,16 +97,16 @@ public final class RenewalBatcher {
         }
 
         void submit() {
+            // A leader of release 0.10.0 may not have activated the version, and cannot before it has seen every
+            // member.
             boolean isActive = node.status().membership().commandVersion() >= CommandVersions.COMBINED_RENEWALS;
-            // A follower could forward the command to a leader that does not know it.
-            boolean isSupported = isActive || (mayRaiseVersion && node.status().isLeader());
-            int size = isSupported && renewals.size() > 1 && hasFewGrants() ? LeaseCommand.KeepAliveAll.SIZE_MAX : 1;
+            int size = isActive && renewals.size() > 1 && hasFewGrants() ? LeaseCommand.KeepAliveAll.SIZE_MAX : 1;
             for (int from = 0; from < renewals.size(); from += size) {
                 List<Delayed> part = renewals.subList(from, Math.min(from + size, renewals.size()));
                 if (part.size() == 1) {
                     node.write(part.get(0).request, part.get(0).reply);
                 } else {
-                    submitCombined(part, isActive);
+                    submitCombined(part);
                 }
             }
         }
@@ -124,7 +120,7 @@ public final class RenewalBatcher {
             return user != null && access.grantCount(user) <= GRANTS_MAX;
         }
 
-        private void submitCombined(List<Delayed> part, boolean isActive) {
+        private void submitCombined(List<Delayed> part) {
             LeaseCommand command = new LeaseCommand.KeepAliveAll(
                     part.stream().map(Delayed::lease).toList());
             long startNanos = System.nanoTime();
@@ -143,8 +139,7 @@ public final class RenewalBatcher {
                                         renewal.lease,
                                         renewed.ttlMillis().get(i));
                                 renewal.reply.accept(new WriteResult.Applied(granted, applied.index(), applied.term()));
-                            } else if (result instanceof WriteResult.Applied
-                                    || (!isActive && result instanceof WriteResult.NotApplied)) {
+                            } else if (result instanceof WriteResult.Applied) {
                                 node.write(
                                         new WriteRequest(
                                                 renewal.request.command(),

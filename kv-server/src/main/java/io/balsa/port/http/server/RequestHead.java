@@ -13,7 +13,6 @@ public final class RequestHead {
     static final CharSequence CLUSTER = Headers.of("Raft-Cluster");
 
     private static final CharSequence AUTHORIZATION = Headers.of("Authorization");
-    private static final CharSequence COMBINE_RENEWALS = Headers.of("Kv-Combine-Renewals");
     private static final CharSequence FETCH_SITE = Headers.of("Sec-Fetch-Site");
     private static final CharSequence FORWARD = Headers.of("Raft-Forward");
     private static final CharSequence HEARTBEAT = Headers.of("Watch-Heartbeat");
@@ -171,11 +170,6 @@ public final class RequestHead {
     /** Returns whether {@code Raft-Forward} is set, the header form of {@link Route#FORWARD}. */
     public boolean forward() {
         return "true".equalsIgnoreCase(last(FORWARD));
-    }
-
-    /** Returns whether {@code Kv-Combine-Renewals} is set. */
-    public boolean wantsCombinedRenewals() {
-        return "true".equalsIgnoreCase(last(COMBINE_RENEWALS));
     }
 
     /** Returns whether {@code Watch-Heartbeat} is set. */

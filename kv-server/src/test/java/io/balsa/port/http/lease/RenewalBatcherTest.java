@@ -12,7 +12,6 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.DelegatingNode;
 import io.balsa.node.Node;
-import io.balsa.node.Refusal;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
@@ -63,10 +62,10 @@ class RenewalBatcherTest {
         return new LeaseCommand.KeepAliveAll(List.of(leases));
     }
 
-    private void renew(Credential caller, boolean mayRaiseVersion, long... leases) {
+    private void renew(Credential caller, long... leases) {
         for (long lease : leases) {
             WriteRequest request = new WriteRequest(CommandCodec.encode(one(lease)), WriteRequest.NO_SINCE, 5_000);
-            renewals.batching(leader, caller, mayRaiseVersion).write(request, result -> results.put(lease, result));
+            renewals.batching(leader, caller).write(request, result -> results.put(lease, result));
         }
     }
 
@@ -84,8 +83,8 @@ class RenewalBatcherTest {
     @Test
     void renewalsOfOneCallerShareAnEntryAndAnUnconfirmedOneIsRepeatedAlone() {
         activate();
-        renew(ANYONE, false, 1, 2, 3);
-        renew(Credential.ofToken(new byte[32]), false, 4);
+        renew(ANYONE, 1, 2, 3);
+        renew(Credential.ofToken(new byte[32]), 4);
         assertThat(sent).isEmpty();
         flush();
         assertThat(sent).containsExactly(all(1L, 2L, 3L), one(4));
@@ -101,7 +100,7 @@ class RenewalBatcherTest {
     @Test
     void failureOfTheEntryIsThatOfEachRenewal() {
         activate();
-        renew(ANYONE, false, 1, 2);
+        renew(ANYONE, 1, 2);
         flush();
         WriteResult unknown = new WriteResult.Unknown(Uncertainty.COMMIT_TIMEOUT, null, 2);
         replies.get(0).accept(unknown);
@@ -110,23 +109,20 @@ class RenewalBatcherTest {
     }
 
     @Test
-    void onlyAClientThatAsksRaisesTheVersionAndAnOldMemberFailsNoRenewal() {
-        renew(ANYONE, false, 1, 2);
+    void renewalsAreCombinedOnlyOnceTheVersionIsActive() {
+        renew(ANYONE, 1, 2);
         flush();
-        renew(ANYONE, true, 3, 4);
+        activate();
+        renew(ANYONE, 3, 4);
         flush();
         assertThat(sent).containsExactly(one(1), one(2), all(3L, 4L));
-
-        replies.get(2).accept(new WriteResult.NotApplied(Refusal.NOT_KNOWN_TO_ALL, null, 2));
-        assertThat(sent).hasSize(5).endsWith(one(3), one(4));
-        assertThat(results).isEmpty();
     }
 
     @Test
     void renewalWithAnIdempotencyKeyIsNeitherDelayedNorCombined() {
         activate();
         Command keyed = new Command.Idempotent(new IdempotencyKey("k"), one(1));
-        renewals.batching(leader, ANYONE, true)
+        renewals.batching(leader, ANYONE)
                 .write(new WriteRequest(CommandCodec.encode(keyed), WriteRequest.NO_SINCE, 5_000), result -> {});
         assertThat(sent).containsExactly(keyed);
         assertThat(timers).isEmpty();

@@ -278,7 +278,6 @@ class TxnContractTest {
                 .isEqualTo(201);
     }
 
-    /** The only form that servers before and after a rolling upgrade from 0.9.0 accept. */
     @Test
     void postOfBytesWithAnIdempotencyKeyAppendsToAnyPrefix() {
         String[] headers = {"Idempotency-Key", "bytes", "Content-Type", "application/octet-stream"};
