@@ -44,9 +44,24 @@ run_maven() {
   fi
 }
 
+# Exits unless Maven and its Java are new enough. Maven's Java can be older than the one that find_java has selected. The quick
+# build has no enforcer plugin, which is slower, and cannot run on Maven 3.8 to report the required version.
+check_maven() {
+  command -v mvn >/dev/null || die $EXIT_BUILD "$JAR is missing and Maven (mvn) is not installed to build it"
+  local report maven='Apache Maven (([0-9]+)\.([0-9]+)[0-9.]*)' java='Java version: (([0-9]+)[0-9._]*)'
+  # Runs outside the clone, because Java 8 rejects the options in .mvn/jvm.config. The build reports any other failure.
+  report=$(cd / && mvn -B --version 2>&1) || true
+  if [[ $report =~ $maven ]] && ((BASH_REMATCH[2] * 1000 + BASH_REMATCH[3] < 3010)); then
+    die $EXIT_BUILD "$(command -v mvn) is Maven ${BASH_REMATCH[1]}; Balsa needs 3.10 or later"
+  fi
+  if [[ $report =~ $java ]] && ((BASH_REMATCH[2] < JAVA_MIN)); then
+    die $EXIT_NO_JAVA "Maven runs on Java ${BASH_REMATCH[1]}; set JAVA_HOME to JDK $JAVA_MIN or later"
+  fi
+}
+
 # Builds the executable jar without tests.
 build_jar() {
-  command -v mvn >/dev/null || die $EXIT_BUILD "$JAR is missing and Maven (mvn) is not installed to build it"
+  check_maven
   printf 'building %s\n' "${JAR#"$ROOT"/}" >&2
   run_maven -Dquick -pl kv-server/cli -am package || die $EXIT_BUILD "the build failed; see above"
   [[ -f $JAR ]] || die $EXIT_BUILD "the build did not produce $JAR"

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -411,12 +412,34 @@ final class ClusterScriptTest {
                 .doesNotContain("\033");
     }
 
-    /** Moves the jar away and returns an environment whose {@code mvn} prints typical output, then runs the command. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3.8.7      | 25.0.1    | 4 | mvn is Maven 3.8.7; Balsa needs 3.10 or later
+            3.9.11     | 25.0.1    | 4 | mvn is Maven 3.9.11; Balsa needs 3.10 or later
+            3.10.0     | 21.0.9    | 3 | Maven runs on Java 21.0.9; set JAVA_HOME to JDK 25 or later
+            3.10.0     | 1.8.0_402 | 3 | Maven runs on Java 1.8.0_402; set JAVA_HOME to JDK 25 or later
+            3.10.0     | 25        | 4 | the build failed
+            4.0.0-rc-5 | 26-ea     | 4 | the build failed
+            """)
+    void buildStartsOnlyIfMavenAndItsJavaAreNewEnough(String maven, String java, int code, String message)
+            throws Exception {
+        says(code, message, cluster(fakeMaven(maven, java, "exit 1"), "up"));
+    }
+
     private Map<String, String> fakeMaven(String command) throws IOException {
+        return fakeMaven("3.10.3", "25.0.1", command);
+    }
+
+    /** Moves the jar away and returns an environment whose {@code mvn} prints typical output, then runs the command. */
+    private Map<String, String> fakeMaven(String version, String javaVersion, String command) throws IOException {
         Files.move(root.resolve("kv-server/target/kv-server.jar"), root.resolve("built.jar"));
         Path bin = Files.createDirectories(root.resolve("maven"));
         Path mvn = Files.writeString(bin.resolve("mvn"), """
                 #!/bin/sh
+                if [ "$2" = --version ]; then
+                  printf '\\033[1mApache Maven %s\\033[m\\nJava version: %s, vendor: Debian\\n'
+                  exit
+                fi
                 echo "[INFO] $*"
                 echo '[INFO] Downloading from central: a.pom'
                 echo '[INFO] --- compiler:3.16.0:compile (default-compile) @ kv-server ---'
@@ -424,7 +447,7 @@ final class ClusterScriptTest {
                 echo '[INFO] --- jar:3.4.2:jar (default-jar) @ kv-server ---'
                 printf '\\033[0m'
                 printf '\\033[0m' >&2
-                """ + command + "\n");
+                """.formatted(version, javaVersion) + command + "\n");
         assertThat(mvn.toFile().setExecutable(true)).isTrue();
         return Map.of("PATH", bin + File.pathSeparator + tools);
     }
