@@ -20,13 +20,6 @@ public sealed interface AccessCommand extends Command
     int ROLES_PER_USER_MAX = 32;
     int TOKENS_PER_USER_MAX = 16;
 
-    <R> R accept(AccessHandler<R> handler);
-
-    @Override
-    default <R> R accept(Command.Handler<R> handler) {
-        return handler.onAccess(this);
-    }
-
     @Override
     default boolean mayGrowState() {
         return false; // Permissions must remain changeable on a full disk.
@@ -53,11 +46,6 @@ public sealed interface AccessCommand extends Command
         }
 
         @Override
-        public <R> R accept(AccessHandler<R> handler) {
-            return handler.onSetAuthEnabled(this);
-        }
-
-        @Override
         public int version() {
             return Math.max(token.version(), details.version());
         }
@@ -65,11 +53,6 @@ public sealed interface AccessCommand extends Command
 
     /** Creates a role, or replaces its permissions. */
     record PutRole(Role role) implements AccessCommand {
-        @Override
-        public <R> R accept(AccessHandler<R> handler) {
-            return handler.onPutRole(this);
-        }
-
         @Override
         public int version() {
             return role.version();
@@ -80,11 +63,6 @@ public sealed interface AccessCommand extends Command
     record DeleteRole(String name) implements AccessCommand {
         public DeleteRole {
             Role.checkName(name);
-        }
-
-        @Override
-        public <R> R accept(AccessHandler<R> handler) {
-            return handler.onDeleteRole(this);
         }
 
         @Override
@@ -105,11 +83,6 @@ public sealed interface AccessCommand extends Command
         }
 
         @Override
-        public <R> R accept(AccessHandler<R> handler) {
-            return handler.onPutUser(this);
-        }
-
-        @Override
         public int version() {
             return roles.stream().mapToInt(Role::versionOfName).reduce(Role.versionOfName(name), Math::max);
         }
@@ -119,11 +92,6 @@ public sealed interface AccessCommand extends Command
     record DeleteUser(String name) implements AccessCommand {
         public DeleteUser {
             Role.checkName(name);
-        }
-
-        @Override
-        public <R> R accept(AccessHandler<R> handler) {
-            return handler.onDeleteUser(this);
         }
 
         @Override
@@ -146,40 +114,11 @@ public sealed interface AccessCommand extends Command
         }
 
         @Override
-        public <R> R accept(AccessHandler<R> handler) {
-            return handler.onPutToken(this);
-        }
-
-        @Override
         public int version() {
             return Math.max(Role.versionOfName(user), details.version());
         }
     }
 
     /** Removes the token with this {@link Credential#id}. */
-    record DeleteToken(long id) implements AccessCommand {
-        @Override
-        public <R> R accept(AccessHandler<R> handler) {
-            return handler.onDeleteToken(this);
-        }
-    }
-
-    /** A visitor with one method per kind of access command. */
-    interface AccessHandler<R> {
-        R onSetAuthEnabled(SetAuthEnabled command);
-
-        R onPutRole(PutRole command);
-
-        R onDeleteRole(DeleteRole command);
-
-        R onPutUser(PutUser command);
-
-        R onDeleteUser(DeleteUser command);
-
-        R onPutToken(PutToken command);
-
-        R onDeleteToken(DeleteToken command);
-
-        R onEdit(AccessEdit command);
-    }
+    record DeleteToken(long id) implements AccessCommand {}
 }

@@ -10,13 +10,6 @@ public sealed interface AccessEdit extends AccessCommand {
     /** The name of etcd's administrator and of that user's role. The role is created with all permissions. */
     String ROOT = "root";
 
-    <R> R accept(EditHandler<R> handler);
-
-    @Override
-    default <R> R accept(AccessHandler<R> handler) {
-        return handler.onEdit(this);
-    }
-
     @Override
     default int version() {
         return CommandVersions.ACCESS_EDITS;
@@ -27,22 +20,12 @@ public sealed interface AccessEdit extends AccessCommand {
         public AddUser {
             Role.checkName(name);
         }
-
-        @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onAddUser(this);
-        }
     }
 
     /** Replaces a user's password, or removes it. Other tokens stay valid. */
     record SetPassword(String user, @Nullable Password password) implements AccessEdit {
         public SetPassword {
             Role.checkName(user);
-        }
-
-        @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onSetPassword(this);
         }
     }
 
@@ -52,22 +35,12 @@ public sealed interface AccessEdit extends AccessCommand {
             Role.checkName(user);
             Role.checkName(role);
         }
-
-        @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onSetUserRole(this);
-        }
     }
 
     /** Creates a role without permissions. */
     record AddRole(String name) implements AccessEdit {
         public AddRole {
             Role.checkName(name);
-        }
-
-        @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onAddRole(this);
         }
     }
 
@@ -76,11 +49,6 @@ public sealed interface AccessEdit extends AccessCommand {
         public RemoveRole {
             Role.checkName(name);
         }
-
-        @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onRemoveRole(this);
-        }
     }
 
     /** Removes a role's grants on exactly the keys of {@code grant}, and then adds that grant if {@code granted}. */
@@ -88,22 +56,12 @@ public sealed interface AccessEdit extends AccessCommand {
         public SetGrant {
             Role.checkName(role);
         }
-
-        @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onSetGrant(this);
-        }
     }
 
     /** Like a {@link SetGrant} that grants, but keeps the lock permission on these keys, which etcd's API cannot express. */
     record SetGrantKeepingLock(String role, Role.Grant grant) implements AccessEdit {
         public SetGrantKeepingLock {
             Role.checkName(role);
-        }
-
-        @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onSetGrantKeepingLock(this);
         }
 
         @Override
@@ -126,11 +84,6 @@ public sealed interface AccessEdit extends AccessCommand {
         }
 
         @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onEnableWithoutOperator(this);
-        }
-
-        @Override
         public int version() {
             return CommandVersions.ACCESS_SEPARATION;
         }
@@ -142,44 +95,11 @@ public sealed interface AccessEdit extends AccessCommand {
      */
     record RemoveOperator() implements AccessEdit {
         @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onRemoveOperator(this);
-        }
-
-        @Override
         public int version() {
             return CommandVersions.ACCESS_SEPARATION;
         }
     }
 
     /** Like {@link EnableWithoutOperator}, but creates the operator user. Occurs only in stored logs. */
-    record EnableForRoot() implements AccessEdit {
-        @Override
-        public <R> R accept(EditHandler<R> handler) {
-            return handler.onEnableForRoot(this);
-        }
-    }
-
-    /** A visitor with one method per kind of edit. */
-    interface EditHandler<R> {
-        R onAddUser(AddUser add);
-
-        R onSetPassword(SetPassword set);
-
-        R onSetUserRole(SetUserRole set);
-
-        R onAddRole(AddRole add);
-
-        R onRemoveRole(RemoveRole remove);
-
-        R onSetGrant(SetGrant set);
-
-        R onSetGrantKeepingLock(SetGrantKeepingLock set);
-
-        R onEnableWithoutOperator(EnableWithoutOperator enable);
-
-        R onRemoveOperator(RemoveOperator remove);
-
-        R onEnableForRoot(EnableForRoot enable);
-    }
+    record EnableForRoot() implements AccessEdit {}
 }

@@ -22,8 +22,6 @@ public sealed interface Command
                 LeaseCommand,
                 AccessCommand,
                 HistoryCommand {
-    <R> R accept(Handler<R> handler);
-
     /** Returns whether the command may enlarge the state, in which case it is rejected while disk space is low. */
     boolean mayGrowState();
 
@@ -58,19 +56,15 @@ public sealed interface Command
 
     /** Returns the innermost command, without the wrappers for caller, idempotency key, write ID, fencing token and lease. */
     default Command unwrapped() {
-        if (this instanceof Authenticated authenticated) {
-            return authenticated.command().unwrapped();
-        }
-        if (this instanceof Idempotent idempotent) {
-            return idempotent.command().unwrapped();
-        }
-        if (this instanceof Sequenced sequenced) {
-            return sequenced.command().unwrapped();
-        }
-        if (this instanceof Fenced fenced) {
-            return fenced.command().unwrapped();
-        }
-        return this instanceof WithLease withLease ? withLease.command() : this;
+        return switch (this) {
+            case Authenticated authenticated -> authenticated.command().unwrapped();
+            case Idempotent idempotent -> idempotent.command().unwrapped();
+            case Sequenced sequenced -> sequenced.command().unwrapped();
+            case Fenced fenced -> fenced.command().unwrapped();
+            case WithLease withLease -> withLease.command();
+            case Put _, Delete _, DeleteRange _, Txn _, Append _, LeaseCommand _, AccessCommand _, HistoryCommand _ ->
+                this;
+        };
     }
 
     /** Sets a key's value. {@code value} is read-only, position 0 to limit. */
@@ -78,11 +72,6 @@ public sealed interface Command
         @Override
         public int version() {
             return key.commandVersion();
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onPut(this);
         }
 
         @Override
@@ -101,11 +90,6 @@ public sealed interface Command
         @Override
         public int version() {
             return key.commandVersion();
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onDelete(this);
         }
 
         @Override
@@ -152,11 +136,6 @@ public sealed interface Command
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onDeleteRange(this);
-        }
-
-        @Override
         public boolean mayGrowState() {
             return false;
         }
@@ -184,11 +163,6 @@ public sealed interface Command
                 throw new IllegalArgumentException(
                         "Idempotency-Key is supported only for key, lease and lock operations");
             }
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onIdempotent(this);
         }
 
         @Override
@@ -223,11 +197,6 @@ public sealed interface Command
                     || write instanceof WithLease)) {
                 throw new IllegalArgumentException("a write ID is supported only for writes to keys");
             }
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onSequenced(this);
         }
 
         @Override
@@ -383,11 +352,6 @@ public sealed interface Command
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onTxn(this);
-        }
-
-        @Override
         public boolean mayGrowState() {
             return then.stream().anyMatch(TxnOperation::mayGrowState)
                     || otherwise.stream().anyMatch(TxnOperation::mayGrowState);
@@ -401,13 +365,12 @@ public sealed interface Command
                             ? CommandVersions.LEASES
                             : CommandVersions.TRANSACTIONS;
             for (TxnCondition condition : conditions) {
-                version = Math.max(
-                        version,
-                        condition instanceof TxnCondition.SingleKey single
-                                ? single.key().commandVersion()
-                                : condition instanceof TxnCondition.OnEachKey
-                                        ? condition.range().commandVersion()
-                                        : CommandVersions.TXN_LOCKS);
+                int needed = switch (condition) {
+                    case TxnCondition.SingleKey single -> single.key().commandVersion();
+                    case TxnCondition.OnEachKey each -> each.range().commandVersion();
+                    case TxnCondition.OnLock _, TxnCondition.CompareCount _ -> CommandVersions.TXN_LOCKS;
+                };
+                version = Math.max(version, needed);
             }
             return Math.max(version, Math.max(keyVersion(then), keyVersion(otherwise)));
         }
@@ -421,18 +384,14 @@ public sealed interface Command
         private static int keyVersion(List<TxnOperation> operations) {
             int version = 1;
             for (TxnOperation operation : operations) {
-                if (operation instanceof TxnOperation.SingleKey single) {
-                    version = Math.max(version, single.key().commandVersion());
-                } else if (operation instanceof TxnOperation.GetRange get) {
-                    version = Math.max(version, get.read().range().commandVersion());
-                } else if (operation instanceof TxnOperation.DeleteRange delete) {
-                    version = Math.max(version, delete.range().commandVersion());
-                } else if (operation instanceof TxnOperation.Append || operation instanceof TxnOperation.Unlock) {
-                    version = Math.max(version, CommandVersions.TXN_LOCKS);
-                } else {
-                    version = Math.max(
-                            version, ((TxnOperation.Nested) operation).txn().version());
-                }
+                int needed = switch (operation) {
+                    case TxnOperation.SingleKey single -> single.key().commandVersion();
+                    case TxnOperation.GetRange get -> get.read().range().commandVersion();
+                    case TxnOperation.DeleteRange delete -> delete.range().commandVersion();
+                    case TxnOperation.Append _, TxnOperation.Unlock _ -> CommandVersions.TXN_LOCKS;
+                    case TxnOperation.Nested(Txn txn) -> txn.version();
+                };
+                version = Math.max(version, needed);
             }
             return version;
         }
@@ -487,11 +446,6 @@ public sealed interface Command
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onAppend(this);
-        }
-
-        @Override
         public boolean mayGrowState() {
             return true;
         }
@@ -540,11 +494,6 @@ public sealed interface Command
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onFenced(this);
-        }
-
-        @Override
         public boolean mayGrowState() {
             return command.mayGrowState();
         }
@@ -581,11 +530,6 @@ public sealed interface Command
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onWithLease(this);
-        }
-
-        @Override
         public boolean mayGrowState() {
             return true;
         }
@@ -614,11 +558,6 @@ public sealed interface Command
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onAuthenticated(this);
-        }
-
-        @Override
         public boolean mayGrowState() {
             return command.mayGrowState();
         }
@@ -632,34 +571,5 @@ public sealed interface Command
         public boolean mayDeleteKeys() {
             return command.mayDeleteKeys();
         }
-    }
-
-    /** A visitor with one method per kind of command. */
-    interface Handler<R> {
-        R onPut(Put put);
-
-        R onDelete(Delete delete);
-
-        R onDeleteRange(DeleteRange delete);
-
-        R onIdempotent(Idempotent idempotent);
-
-        R onSequenced(Sequenced sequenced);
-
-        R onTxn(Txn txn);
-
-        R onAppend(Append append);
-
-        R onFenced(Fenced fenced);
-
-        R onWithLease(WithLease withLease);
-
-        R onAuthenticated(Authenticated authenticated);
-
-        R onLease(LeaseCommand command);
-
-        R onAccess(AccessCommand command);
-
-        R onHistory(HistoryCommand command);
     }
 }

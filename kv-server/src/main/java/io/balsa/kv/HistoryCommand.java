@@ -5,13 +5,6 @@ package io.balsa.kv;
  * key. Only {@link Advance} and the commands that prepare the store for etcd clients change the revision.
  */
 public sealed interface HistoryCommand extends Command {
-    <R> R accept(HistoryHandler<R> handler);
-
-    @Override
-    default <R> R accept(Command.Handler<R> handler) {
-        return handler.onHistory(this);
-    }
-
     /** Returns false: history has its own size limit, which an operator must be able to lower on a full disk. */
     @Override
     default boolean mayGrowState() {
@@ -51,11 +44,6 @@ public sealed interface HistoryCommand extends Command {
                         "the history age limit must be 1 second to 365 days, got " + ageMillisMax + " ms");
             }
         }
-
-        @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onEnable(this);
-        }
     }
 
     /**
@@ -63,11 +51,6 @@ public sealed interface HistoryCommand extends Command {
      * empty etcd starts. Occurs in stored logs; servers propose {@link AdvanceForEtcd}.
      */
     record EnableForEtcd() implements HistoryCommand {
-        @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onEnableForEtcd(this);
-        }
-
         @Override
         public boolean isProposedByLeader() {
             return true;
@@ -83,11 +66,6 @@ public sealed interface HistoryCommand extends Command {
         @Override
         public int version() {
             return CommandVersions.HISTORY_FREEZE;
-        }
-
-        @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onAdvanceForEtcd(this);
         }
 
         @Override
@@ -116,11 +94,6 @@ public sealed interface HistoryCommand extends Command {
         public int version() {
             return CommandVersions.REVISION_ADVANCE;
         }
-
-        @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onAdvance(this);
-        }
     }
 
     /**
@@ -132,11 +105,6 @@ public sealed interface HistoryCommand extends Command {
         @Override
         public int version() {
             return CommandVersions.HISTORY_FREEZE;
-        }
-
-        @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onFreeze(this);
         }
 
         @Override
@@ -164,23 +132,13 @@ public sealed interface HistoryCommand extends Command {
         }
 
         @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onStamp(this);
-        }
-
-        @Override
         public boolean isProposedByLeader() {
             return true;
         }
     }
 
     /** Turns history off and discards it. The limits are kept for the next {@link Enable}. */
-    record Disable() implements HistoryCommand {
-        @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onDisable(this);
-        }
-    }
+    record Disable() implements HistoryCommand {}
 
     /**
      * Makes a revision the oldest readable one. The changes of that revision remain available to watches.
@@ -192,11 +150,6 @@ public sealed interface HistoryCommand extends Command {
             if (revision < Query.At.NOW) {
                 throw new IllegalArgumentException("a revision must not be negative, got " + revision);
             }
-        }
-
-        @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onCompact(this);
         }
     }
 
@@ -214,34 +167,8 @@ public sealed interface HistoryCommand extends Command {
         }
 
         @Override
-        public <R> R accept(HistoryHandler<R> handler) {
-            return handler.onTrim(this);
-        }
-
-        @Override
         public boolean isProposedByLeader() {
             return true;
         }
-    }
-
-    /** A visitor with one method per kind of history command. */
-    interface HistoryHandler<R> {
-        R onEnable(Enable enable);
-
-        R onEnableForEtcd(EnableForEtcd enable);
-
-        R onAdvanceForEtcd(AdvanceForEtcd advance);
-
-        R onAdvance(Advance advance);
-
-        R onFreeze(Freeze freeze);
-
-        R onStamp(Stamp stamp);
-
-        R onDisable(Disable disable);
-
-        R onCompact(Compact compact);
-
-        R onTrim(Trim trim);
     }
 }

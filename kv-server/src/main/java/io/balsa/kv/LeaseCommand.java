@@ -31,13 +31,6 @@ public sealed interface LeaseCommand extends Command {
     int LOCK_BYTES_MAX = 255;
     int HOLDER_BYTES_MAX = 1_024;
 
-    <R> R accept(LeaseHandler<R> handler);
-
-    @Override
-    default <R> R accept(Command.Handler<R> handler) {
-        return handler.onLease(this);
-    }
-
     @Override
     default boolean mayGrowState() {
         return false;
@@ -57,11 +50,6 @@ public sealed interface LeaseCommand extends Command {
         public Grant {
             checkTtl(ttlMillis);
         }
-
-        @Override
-        public <R> R accept(LeaseHandler<R> handler) {
-            return handler.onGrant(this);
-        }
     }
 
     /**
@@ -72,11 +60,6 @@ public sealed interface LeaseCommand extends Command {
     record GrantEtcd(long id, long ttlMillis) implements LeaseCommand {
         public GrantEtcd {
             checkTtl(ttlMillis);
-        }
-
-        @Override
-        public <R> R accept(LeaseHandler<R> handler) {
-            return handler.onGrantEtcd(this);
         }
 
         @Override
@@ -98,11 +81,6 @@ public sealed interface LeaseCommand extends Command {
         @Override
         public int version() {
             return kind == LeaseKind.ETCD ? CommandVersions.ETCD_LEASES : CommandVersions.LEASES;
-        }
-
-        @Override
-        public <R> R accept(LeaseHandler<R> handler) {
-            return handler.onKeepAlive(this);
         }
 
         /** Returns true for a native lease, because the leader extends the leases of clients that wait for a lock. */
@@ -131,11 +109,6 @@ public sealed interface LeaseCommand extends Command {
         public int version() {
             return CommandVersions.COMBINED_RENEWALS;
         }
-
-        @Override
-        public <R> R accept(LeaseHandler<R> handler) {
-            return handler.onKeepAliveAll(this);
-        }
     }
 
     /** Revokes a lease, which deletes its keys and removes it from its lock's queue. */
@@ -147,11 +120,6 @@ public sealed interface LeaseCommand extends Command {
         @Override
         public int version() {
             return kind == LeaseKind.ETCD ? CommandVersions.ETCD_LEASES : CommandVersions.LEASES;
-        }
-
-        @Override
-        public <R> R accept(LeaseHandler<R> handler) {
-            return handler.onRevoke(this);
         }
 
         @Override
@@ -178,11 +146,6 @@ public sealed interface LeaseCommand extends Command {
         }
 
         @Override
-        public <R> R accept(LeaseHandler<R> handler) {
-            return handler.onAcquire(this);
-        }
-
-        @Override
         public boolean mayGrowState() {
             return value.hasRemaining();
         }
@@ -201,11 +164,6 @@ public sealed interface LeaseCommand extends Command {
         public int version() {
             return CommandVersions.STEP_DOWN;
         }
-
-        @Override
-        public <R> R accept(LeaseHandler<R> handler) {
-            return handler.onStepDown(this);
-        }
     }
 
     /** Advances the lease clock by the time that the leader measured, and expires the leases that are due. */
@@ -220,33 +178,9 @@ public sealed interface LeaseCommand extends Command {
         }
 
         @Override
-        public <R> R accept(LeaseHandler<R> handler) {
-            return handler.onElapsed(this);
-        }
-
-        @Override
         public boolean isProposedByLeader() {
             return true;
         }
-    }
-
-    /** A visitor with one method per kind of lease command. */
-    interface LeaseHandler<R> {
-        R onGrant(Grant grant);
-
-        R onGrantEtcd(GrantEtcd grant);
-
-        R onKeepAlive(KeepAlive keepAlive);
-
-        R onKeepAliveAll(KeepAliveAll keepAlive);
-
-        R onRevoke(Revoke revoke);
-
-        R onAcquire(Acquire acquire);
-
-        R onStepDown(StepDown stepDown);
-
-        R onElapsed(Elapsed elapsed);
     }
 
     static void checkLock(Key name) {

@@ -14,8 +14,6 @@ public sealed interface Query {
         return new CheckPermission(Role.ClusterPermission.NOTHING);
     }
 
-    <R> R accept(Handler<R> handler);
-
     /** Returns whether the query may visit many records. */
     default boolean isScan() {
         return false;
@@ -29,12 +27,7 @@ public sealed interface Query {
         return false;
     }
 
-    record Get(Key key) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onGet(this);
-        }
-    }
+    record Get(Key key) implements Query {}
 
     /**
      * Reads one page of a range, in key order.
@@ -59,11 +52,6 @@ public sealed interface Query {
             int folderPrefixBytes)
             implements Query {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onPage(this);
-        }
-
-        @Override
         public boolean isScan() {
             return true;
         }
@@ -84,11 +72,6 @@ public sealed interface Query {
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onSince(this);
-        }
-
-        @Override
         public boolean isScan() {
             return true;
         }
@@ -96,11 +79,6 @@ public sealed interface Query {
 
     /** Counts the keys of a range, up to {@code countMax}. */
     record Count(KeyRange range, long countMax) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onCount(this);
-        }
-
         @Override
         public boolean isScan() {
             return countMax > 0;
@@ -128,11 +106,6 @@ public sealed interface Query {
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onAt(this);
-        }
-
-        @Override
         public boolean readsHistory() {
             return true;
         }
@@ -148,11 +121,6 @@ public sealed interface Query {
      * @param keysOnly leave the values empty
      */
     record Versions(Key key, long revision, int limit, long bytesMax, boolean keysOnly) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onVersions(this);
-        }
-
         @Override
         public boolean readsHistory() {
             return true;
@@ -173,11 +141,6 @@ public sealed interface Query {
             long after, long position, List<KeyRange> keys, List<KeyRange> locks, long bytesMax, boolean withPrevious)
             implements Query {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onChanges(this);
-        }
-
-        @Override
         public boolean readsHistory() {
             return true;
         }
@@ -187,12 +150,7 @@ public sealed interface Query {
      * Reads the history settings and extent as a {@link QueryResult.History}, even while history is off. Any
      * authenticated user may do so.
      */
-    record History() implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onHistory(this);
-        }
-    }
+    record History() implements Query {}
 
     /**
      * Finds the revision that was current at a time, in milliseconds since the epoch. The result is a
@@ -200,11 +158,6 @@ public sealed interface Query {
      * user may do so.
      */
     record RevisionAt(long timeMillis) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onRevisionAt(this);
-        }
-
         @Override
         public boolean readsHistory() {
             return true;
@@ -215,12 +168,7 @@ public sealed interface Query {
      * Reads the time of a revision, or of {@link At#NOW}. The result is a {@link QueryResult.Timed} or a
      * {@link QueryResult.NoHistory}. Any authenticated user may do so.
      */
-    record TimeOf(long revision) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onTimeOf(this);
-        }
-    }
+    record TimeOf(long revision) implements Query {}
 
     /**
      * Looks up a lease that has not expired.
@@ -237,11 +185,6 @@ public sealed interface Query {
         public boolean isScan() {
             return withKeys;
         }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onLease(this);
-        }
     }
 
     /**
@@ -255,11 +198,6 @@ public sealed interface Query {
     record Leases(long after, int limit, LeaseKind port) implements Query {
         public Leases(long after, int limit) {
             this(after, limit, LeaseKind.NATIVE);
-        }
-
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onLeases(this);
         }
 
         @Override
@@ -279,11 +217,6 @@ public sealed interface Query {
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onLock(this);
-        }
-
-        @Override
         public boolean isScan() {
             return queueMax > 0;
         }
@@ -297,34 +230,19 @@ public sealed interface Query {
      */
     record Locks(KeyRange range, @Nullable Key after, int limit, int queueMax) implements Query {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onLocks(this);
-        }
-
-        @Override
         public boolean isScan() {
             return true;
         }
     }
 
     /** Reads whether a lease holds its lock, still waits for it, or has left the lock's queue. */
-    record QueueEntry(long lease) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onQueueEntry(this);
-        }
-    }
+    record QueueEntry(long lease) implements Query {}
 
     /**
      * Executes {@code query} if the caller is authorized, and otherwise returns {@link QueryResult.Denied}. The check
      * and the query see the same state.
      */
     record Authenticated(Credential caller, Query query) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onAuthenticated(this);
-        }
-
         @Override
         public boolean isScan() {
             return query.isScan();
@@ -337,20 +255,10 @@ public sealed interface Query {
     }
 
     /** Checks a cluster permission of the caller. Returns {@link QueryResult.Allowed} or {@link QueryResult.Denied}. */
-    record CheckPermission(Role.ClusterPermission permission) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onCheckPermission(this);
-        }
-    }
+    record CheckPermission(Role.ClusterPermission permission) implements Query {}
 
     /** Reads all users, roles and tokens. */
     record AccessSnapshot() implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onAccess(this);
-        }
-
         @Override
         public boolean isScan() {
             return true;
@@ -362,12 +270,7 @@ public sealed interface Query {
      *
      * @param since a revision that the store had before the first attempt was sent
      */
-    record EarlierAttempt(ByteBuffer command, long since) implements Query {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onEarlierAttempt(this);
-        }
-    }
+    record EarlierAttempt(ByteBuffer command, long since) implements Query {}
 
     /**
      * Predicts whether a range delete or a transaction would change too much for history, and thereby discard it. Needs
@@ -375,56 +278,8 @@ public sealed interface Query {
      */
     record DiscardsHistory(Command command) implements Query {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onDiscardsHistory(this);
-        }
-
-        @Override
         public boolean isScan() {
             return true;
         }
-    }
-
-    /** A visitor with one method per kind of query. */
-    interface Handler<R> {
-        R onGet(Get get);
-
-        R onPage(Page page);
-
-        R onSince(Since since);
-
-        R onCount(Count count);
-
-        R onAt(At at);
-
-        R onVersions(Versions versions);
-
-        R onChanges(Changes changes);
-
-        R onHistory(History history);
-
-        R onRevisionAt(RevisionAt query);
-
-        R onTimeOf(TimeOf query);
-
-        R onLease(Lease lease);
-
-        R onLeases(Leases leases);
-
-        R onLock(Lock lock);
-
-        R onLocks(Locks locks);
-
-        R onQueueEntry(QueueEntry queueEntry);
-
-        R onAuthenticated(Authenticated authenticated);
-
-        R onCheckPermission(CheckPermission check);
-
-        R onAccess(AccessSnapshot query);
-
-        R onEarlierAttempt(EarlierAttempt query);
-
-        R onDiscardsHistory(DiscardsHistory query);
     }
 }

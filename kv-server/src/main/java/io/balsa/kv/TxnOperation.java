@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One operation of a {@link Command.Txn}. It sees the effects of the preceding operations. */
 public sealed interface TxnOperation {
-    <R> R accept(Handler<R> handler);
-
     /** Returns whether the operation may change a key. */
     boolean writes();
 
@@ -15,19 +13,23 @@ public sealed interface TxnOperation {
 
     /** Returns whether the operation's result may contain stored keys or values. */
     default boolean returnsValues() {
-        return this instanceof Get
-                || (this instanceof GetRange get && get.read().content() != RangeRead.Content.COUNT)
-                || (this instanceof Update update && update.returnPrevious())
-                || (this instanceof DeleteRange delete && delete.returnPrevious())
-                || (this instanceof Nested nested && nested.txn().operations().anyMatch(TxnOperation::returnsValues));
+        return switch (this) {
+            case Get _ -> true;
+            case GetRange(RangeRead read) -> read.content() != RangeRead.Content.COUNT;
+            case Update update -> update.returnPrevious();
+            case DeleteRange delete -> delete.returnPrevious();
+            case Nested(Command.Txn txn) -> txn.operations().anyMatch(TxnOperation::returnsValues);
+            case Put _, Delete _, Increment _, Append _, Unlock _ -> false;
+        };
     }
 
     default boolean hasOneKey() {
-        return this instanceof SingleKey
-                || this instanceof Append
-                || this instanceof Unlock
-                || (this instanceof GetRange get && get.read().range().singleKey() != null)
-                || (this instanceof DeleteRange delete && delete.range().singleKey() != null);
+        return switch (this) {
+            case SingleKey _, Append _, Unlock _ -> true;
+            case GetRange(RangeRead read) -> read.range().singleKey() != null;
+            case DeleteRange delete -> delete.range().singleKey() != null;
+            case Nested _ -> false;
+        };
     }
 
     sealed interface SingleKey extends TxnOperation {
@@ -52,11 +54,6 @@ public sealed interface TxnOperation {
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onPut(this);
-        }
-
-        @Override
         public boolean writes() {
             return true;
         }
@@ -70,11 +67,6 @@ public sealed interface TxnOperation {
     /** Removes the key; nothing happens when it does not exist. */
     record Delete(Key key) implements SingleKey {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onDelete(this);
-        }
-
-        @Override
         public boolean writes() {
             return true;
         }
@@ -86,11 +78,6 @@ public sealed interface TxnOperation {
     }
 
     record Get(Key key) implements SingleKey {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onGet(this);
-        }
-
         @Override
         public boolean writes() {
             return false;
@@ -104,11 +91,6 @@ public sealed interface TxnOperation {
 
     /** Adds {@code by} to the decimal integer in the key's value. A missing key counts as 0. */
     record Increment(Key key, long by) implements SingleKey {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onIncrement(this);
-        }
-
         @Override
         public boolean writes() {
             return true;
@@ -129,11 +111,6 @@ public sealed interface TxnOperation {
      */
     record Update(
             Key key, @Nullable ByteBuffer value, @Nullable Long lease, boolean returnPrevious) implements SingleKey {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onUpdate(this);
-        }
-
         @Override
         public boolean writes() {
             return true;
@@ -166,11 +143,6 @@ public sealed interface TxnOperation {
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onAppend(this);
-        }
-
-        @Override
         public boolean writes() {
             return true;
         }
@@ -192,11 +164,6 @@ public sealed interface TxnOperation {
         }
 
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onUnlock(this);
-        }
-
-        @Override
         public boolean writes() {
             return true;
         }
@@ -210,11 +177,6 @@ public sealed interface TxnOperation {
     /** Reads or counts the keys of a range. */
     record GetRange(RangeRead read) implements TxnOperation {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onGetRange(this);
-        }
-
-        @Override
         public boolean writes() {
             return false;
         }
@@ -226,11 +188,6 @@ public sealed interface TxnOperation {
     }
 
     record DeleteRange(KeyRange range, boolean returnPrevious) implements TxnOperation {
-        @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onDeleteRange(this);
-        }
-
         @Override
         public boolean writes() {
             return true;
@@ -245,11 +202,6 @@ public sealed interface TxnOperation {
     /** A nested transaction. Its conditions see the state as it was before the outermost transaction began. */
     record Nested(Command.Txn txn) implements TxnOperation {
         @Override
-        public <R> R accept(Handler<R> handler) {
-            return handler.onNested(this);
-        }
-
-        @Override
         public boolean writes() {
             return txn.operations().anyMatch(TxnOperation::writes);
         }
@@ -258,28 +210,5 @@ public sealed interface TxnOperation {
         public boolean mayGrowState() {
             return txn.mayGrowState();
         }
-    }
-
-    /** A visitor with one method per kind of operation. */
-    interface Handler<R> {
-        R onPut(Put put);
-
-        R onDelete(Delete delete);
-
-        R onGet(Get get);
-
-        R onIncrement(Increment increment);
-
-        R onUpdate(Update update);
-
-        R onAppend(Append append);
-
-        R onUnlock(Unlock unlock);
-
-        R onGetRange(GetRange get);
-
-        R onDeleteRange(DeleteRange delete);
-
-        R onNested(Nested nested);
     }
 }

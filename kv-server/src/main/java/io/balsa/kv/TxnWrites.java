@@ -29,15 +29,16 @@ final class TxnWrites {
 
     /** Collects an operation's writes. The two branches of a nested transaction may write the same keys. */
     private void add(TxnOperation operation) {
-        if (operation instanceof TxnOperation.Nested nested) {
-            nested.txn().then().forEach(this::add);
-            nested.txn().otherwise().forEach(this::add);
-        } else if (operation instanceof TxnOperation.DeleteRange delete) {
-            deleted.add(delete.range());
-        } else if (operation instanceof TxnOperation.Delete delete) {
-            deleted.add(KeyRange.of(delete.key()));
-        } else if (operation instanceof TxnOperation.SingleKey write && write.writes()) {
-            updated.put(write.key().sharedBytes(), write.key());
+        switch (operation) {
+            case TxnOperation.Nested nested -> {
+                nested.txn().then().forEach(this::add);
+                nested.txn().otherwise().forEach(this::add);
+            }
+            case TxnOperation.DeleteRange delete -> deleted.add(delete.range());
+            case TxnOperation.Delete delete -> deleted.add(KeyRange.of(delete.key()));
+            case TxnOperation.SingleKey write
+            when write.writes() -> updated.put(write.key().sharedBytes(), write.key());
+            case TxnOperation.SingleKey _, TxnOperation.Append _, TxnOperation.Unlock _, TxnOperation.GetRange _ -> {}
         }
     }
 

@@ -18,63 +18,85 @@ public final class ResultSizes {
     private ResultSizes() {}
 
     public static long of(QueryResult result) {
-        if (result instanceof QueryResult.One one) {
-            return of(one.keyValue());
-        }
-        if (result instanceof QueryResult.Since since) {
-            return of(new QueryResult.Page(0, since.written().items(), since.deleted(), null));
-        }
-        if (result instanceof QueryResult.Page page) {
-            return page.items().stream().mapToLong(ResultSizes::of).sum()
-                    + page.folders().stream().mapToLong(Key::length).sum();
-        }
-        if (result instanceof QueryResult.At past) {
-            return of(past.result());
-        }
-        if (result instanceof QueryResult.Versions versions) {
-            return versions.items().stream()
-                    .mapToLong(change -> OBJECT_BYTES + change.key().length() + of(change.current()))
-                    .sum();
-        }
-        if (result instanceof QueryResult.Locks locks) {
-            return locks.holders().stream().mapToLong(ResultSizes::of).sum();
-        }
-        if (result instanceof QueryResult.Lease lease) {
-            return lease.attached().stream()
-                    .mapToLong(key -> OBJECT_BYTES + key.length())
-                    .sum();
-        }
-        if (result instanceof QueryResult.Leases leases) {
-            return leases.items().size() * (OBJECT_BYTES + LeaseCommand.LOCK_BYTES_MAX);
-        }
-        if (result instanceof QueryResult.AccessSnapshot now) {
-            return now.access().estimatedBytes();
-        }
-        return result instanceof QueryResult.Lock lock && lock.holder() != null ? of(lock.holder()) : 0;
+        return switch (result) {
+            case QueryResult.One one -> of(one.keyValue());
+            case QueryResult.Since since ->
+                of(new QueryResult.Page(0, since.written().items(), since.deleted(), null));
+            case QueryResult.Page page ->
+                page.items().stream().mapToLong(ResultSizes::of).sum()
+                        + page.folders().stream().mapToLong(Key::length).sum();
+            case QueryResult.At past -> of(past.result());
+            case QueryResult.Versions versions ->
+                versions.items().stream()
+                        .mapToLong(change -> OBJECT_BYTES + change.key().length() + of(change.current()))
+                        .sum();
+            case QueryResult.Locks locks ->
+                locks.holders().stream().mapToLong(ResultSizes::of).sum();
+            case QueryResult.Lease lease ->
+                lease.attached().stream()
+                        .mapToLong(key -> OBJECT_BYTES + key.length())
+                        .sum();
+            case QueryResult.Leases leases -> leases.items().size() * (OBJECT_BYTES + LeaseCommand.LOCK_BYTES_MAX);
+            case QueryResult.AccessSnapshot now -> now.access().estimatedBytes();
+            case QueryResult.Lock lock -> lock.holder() == null ? 0 : of(lock.holder());
+            case QueryResult.Evicted _,
+                    QueryResult.QueueEntry _,
+                    QueryResult.Denied _,
+                    QueryResult.Allowed _,
+                    QueryResult.Count _,
+                    QueryResult.Changes _,
+                    QueryResult.History _,
+                    QueryResult.Timed _,
+                    QueryResult.TimeUnknown _,
+                    QueryResult.NoHistory _,
+                    QueryResult.EarlierAttempt _,
+                    QueryResult.DiscardsHistory _ -> 0;
+        };
     }
 
     public static long of(Outcome outcome) {
-        if (outcome instanceof Outcome.Written written) {
-            return of(written.previous());
-        }
-        if (outcome instanceof Outcome.Deleted deleted) {
-            return of(deleted.previous());
-        }
-        return outcome instanceof Outcome.Transacted transacted ? of(transacted.results()) : 0;
+        return switch (outcome) {
+            case Outcome.Written written -> of(written.previous());
+            case Outcome.Deleted deleted -> of(deleted.previous());
+            case Outcome.Transacted transacted -> of(transacted.results());
+            case Outcome.NotANumber _,
+                    Outcome.AnswerTooLarge _,
+                    Outcome.Granted _,
+                    Outcome.Renewed _,
+                    Outcome.Waiting _,
+                    Outcome.Ended _,
+                    Outcome.LeaseNotFound _,
+                    Outcome.LeasesFull _,
+                    Outcome.SteppingDown _,
+                    Outcome.NoWaiter _,
+                    Outcome.LockHeld _,
+                    Outcome.FenceLost _,
+                    Outcome.PreconditionFailed _,
+                    Outcome.RangeTooLarge _,
+                    Outcome.IdempotencyKeyReused _,
+                    Outcome.Forgotten _,
+                    Outcome.Denied _,
+                    Outcome.AccessChanged _,
+                    Outcome.HistoryChanged _,
+                    Outcome.FutureRevision _,
+                    Outcome.Compacted _,
+                    Outcome.LeaseExists _,
+                    Outcome.MembershipRecorded _,
+                    Outcome.Invalid _ -> 0;
+        };
     }
 
     private static long of(List<TxnResult> results) {
         long bytes = 0;
         for (TxnResult result : results) {
-            if (result instanceof TxnResult.Found found) {
-                bytes += of(found.keyValue());
-            } else if (result instanceof TxnResult.Updated updated) {
-                bytes += of(updated.previous());
-            } else if (result instanceof TxnResult.Range range) {
-                bytes += range.items().stream().mapToLong(ResultSizes::of).sum();
-            } else if (result instanceof TxnResult.Nested nested) {
-                bytes += of(nested.results());
-            }
+            bytes += switch (result) {
+                case TxnResult.Found found -> of(found.keyValue());
+                case TxnResult.Updated updated -> of(updated.previous());
+                case TxnResult.Range range ->
+                    range.items().stream().mapToLong(ResultSizes::of).sum();
+                case TxnResult.Nested nested -> of(nested.results());
+                case TxnResult.Written _, TxnResult.Deleted _, TxnResult.Incremented _ -> 0;
+            };
         }
         return bytes;
     }

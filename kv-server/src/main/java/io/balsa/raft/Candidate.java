@@ -37,7 +37,7 @@ final class Candidate extends RaftRole {
     }
 
     @Override
-    public void onRequestVoteReply(NodeId from, Message.RequestVoteReply reply) {
+    void onRequestVoteReply(NodeId from, Message.RequestVoteReply reply) {
         raft.voteRecorder().responded(from, reply.term(), false, reply.voteGranted());
         if (reply.voteGranted()) {
             countVote(from);

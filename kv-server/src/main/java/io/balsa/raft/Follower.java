@@ -153,7 +153,7 @@ final class Follower extends RaftRole {
      * the vote.
      */
     @Override
-    public void onPreVote(NodeId from, Message.PreVote request) {
+    void onPreVote(NodeId from, Message.PreVote request) {
         if (leaderDisconnected
                 && !electionDeferred
                 && raft.voteRules().assessCandidate(request) == Vote.Verdict.GRANTED) {
@@ -170,7 +170,7 @@ final class Follower extends RaftRole {
     }
 
     @Override
-    public void onAppendEntries(NodeId from, Message.AppendEntries request) {
+    void onAppendEntries(NodeId from, Message.AppendEntries request) {
         heardFromLeader(from, request.term());
         long leaseGrantNanos = raft.readLeases().grantLease();
         Digest digest = exchangeDigests(request);
@@ -232,7 +232,7 @@ final class Follower extends RaftRole {
     }
 
     @Override
-    public void onInstallSnapshot(NodeId from, Message.InstallSnapshot request) {
+    void onInstallSnapshot(NodeId from, Message.InstallSnapshot request) {
         heardFromLeader(from, request.term());
         if (acknowledgeIfNotNeeded(request.transferId(), request.lastIncluded())) {
             return;
@@ -295,7 +295,7 @@ final class Follower extends RaftRole {
     }
 
     @Override
-    public void onReadIndexReply(NodeId from, Message.ReadIndexReply reply) {
+    void onReadIndexReply(NodeId from, Message.ReadIndexReply reply) {
         if (from.equals(leader)) {
             raft.readConfirmed(reply.id(), reply.readIndex());
         }
@@ -303,7 +303,7 @@ final class Follower extends RaftRole {
 
     /** Starts an election without a pre-vote, because the leader requested it (thesis §3.10). */
     @Override
-    public void onTimeoutNow(NodeId from, Message.TimeoutNow request) {
+    void onTimeoutNow(NodeId from, Message.TimeoutNow request) {
         if (from.equals(leader) && raft.mayCampaign()) {
             raft.becomeCandidate(Transition.Trigger.LEADER_TRANSFER);
         }

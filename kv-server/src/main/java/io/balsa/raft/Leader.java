@@ -325,7 +325,7 @@ final class Leader extends RaftRole {
     }
 
     @Override
-    public void onInstallSnapshot(NodeId from, Message.InstallSnapshot request) {
+    void onInstallSnapshot(NodeId from, Message.InstallSnapshot request) {
         throw new AssertionError("two leaders in term " + request.term() + ": " + raft.self() + " and " + from);
     }
 
@@ -381,7 +381,7 @@ final class Leader extends RaftRole {
     }
 
     @Override
-    public void onInstallSnapshotReply(NodeId from, Message.InstallSnapshotReply reply) {
+    void onInstallSnapshotReply(NodeId from, Message.InstallSnapshotReply reply) {
         Progress progress = heardFrom(from);
         if (progress == null) {
             return;
@@ -405,12 +405,12 @@ final class Leader extends RaftRole {
     }
 
     @Override
-    public void onAppendEntries(NodeId from, Message.AppendEntries request) {
+    void onAppendEntries(NodeId from, Message.AppendEntries request) {
         throw new AssertionError("two leaders in term " + request.term() + ": " + raft.self() + " and " + from);
     }
 
     @Override
-    public void onAppendEntriesReply(NodeId from, Message.AppendEntriesReply reply) {
+    void onAppendEntriesReply(NodeId from, Message.AppendEntriesReply reply) {
         Progress progress = heardFrom(from);
         if (progress == null) {
             return;
@@ -490,7 +490,7 @@ final class Leader extends RaftRole {
     }
 
     @Override
-    public void onReadIndex(NodeId from, Message.ReadIndex request) {
+    void onReadIndex(NodeId from, Message.ReadIndex request) {
         readIndex(from, request.id());
     }
 

@@ -64,25 +64,16 @@ final class MembershipChanges {
         if (rejectIfNotReady != null) {
             return rejectIfNotReady;
         }
-        if (change instanceof MembershipChange.Add add) {
-            return add(current, add.learner());
-        }
-        if (change instanceof MembershipChange.Remove remove) {
-            return remove(current, remove.server(), request);
-        }
-        if (change instanceof MembershipChange.Promote promote) {
-            return promote(current, promote.server(), request);
-        }
-        if (change instanceof MembershipChange.ChangeAddress move) {
-            return changeAddress(current, move);
-        }
-        if (change instanceof MembershipChange.RequireCommandVersion require) {
-            return append(current.withCommandVersion(require.commandVersion()));
-        }
-        if (change instanceof MembershipChange.AssignClusterUuid assign) {
-            return append(current.clusterUuid().isEmpty() ? current.withClusterUuid(assign.uuid()) : current);
-        }
-        throw new AssertionError(change);
+        return switch (change) {
+            case MembershipChange.Add add -> add(current, add.learner());
+            case MembershipChange.Remove remove -> remove(current, remove.server(), request);
+            case MembershipChange.Promote promote -> promote(current, promote.server(), request);
+            case MembershipChange.ChangeAddress move -> changeAddress(current, move);
+            case MembershipChange.RequireCommandVersion require ->
+                append(current.withCommandVersion(require.commandVersion()));
+            case MembershipChange.AssignClusterUuid assign ->
+                append(current.clusterUuid().isEmpty() ? current.withClusterUuid(assign.uuid()) : current);
+        };
     }
 
     private Proposal.@Nullable Rejected rejectIfNotReady() {

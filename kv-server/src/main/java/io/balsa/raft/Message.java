@@ -5,45 +5,38 @@ import java.util.List;
 
 /**
  * The RPCs of the Raft paper (Figure 2) and thesis. Requests and responses are separate one-way messages. Each type has
- * a method in {@link Handler}, so a new type does not compile until the roles handle it.
+ * a case in {@link RaftRole#receive}, so a new type does not compile until the roles handle it.
  */
 public sealed interface Message {
     /** Returns the sender's current term or, for a pre-vote, the term in which the candidate would campaign. */
     long term();
-
-    void deliverTo(Handler handler, NodeId from);
 
     /**
      * Returns whether this message counts towards a quorum. Such a message depends on the sender's disk, so it
      * counts only if it comes from the data directory recorded in the membership.
      */
     default boolean dependsOnSenderDisk() {
-        return this instanceof AppendEntriesReply
-                || this instanceof PreVoteReply
-                || this instanceof RequestVoteReply
-                || this instanceof InstallSnapshotReply
-                || this instanceof ReadIndex;
+        return switch (this) {
+            case AppendEntriesReply _, PreVoteReply _, RequestVoteReply _, InstallSnapshotReply _, ReadIndex _ -> true;
+            case PreVote _,
+                    RequestVote _,
+                    AppendEntries _,
+                    InstallSnapshot _,
+                    ReadIndexReply _,
+                    TimeoutNow _,
+                    LogLost _ -> false;
+        };
     }
 
     /** Asks whether the recipient would vote for the sender in {@code term}. Changes no term or vote (thesis §9.6). */
-    record PreVote(long term, EntryId lastLog) implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onPreVote(from, this);
-        }
-    }
+    record PreVote(long term, EntryId lastLog) implements Message {}
 
     /**
      * The response to {@link PreVote}.
      *
      * @param term the requested term if the pre-vote is granted, otherwise the voter's current term
      */
-    record PreVoteReply(long term, boolean voteGranted) implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onPreVoteReply(from, this);
-        }
-    }
+    record PreVoteReply(long term, boolean voteGranted) implements Message {}
 
     /**
      * Invoked by candidates to gather votes (§5.2).
@@ -51,19 +44,9 @@ public sealed interface Message {
      * @param leaderTransfer whether the leader requested this election, in which case voters do not reject it for
      *     having an active leader (thesis §3.10)
      */
-    record RequestVote(long term, EntryId lastLog, boolean leaderTransfer) implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onRequestVote(from, this);
-        }
-    }
+    record RequestVote(long term, EntryId lastLog, boolean leaderTransfer) implements Message {}
 
-    record RequestVoteReply(long term, boolean voteGranted) implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onRequestVoteReply(from, this);
-        }
-    }
+    record RequestVoteReply(long term, boolean voteGranted) implements Message {}
 
     /**
      * Invoked by the leader to replicate entries (§5.3); without entries it is a heartbeat (§5.2).
@@ -84,11 +67,6 @@ public sealed interface Message {
         /** Creates a request that neither asks for nor carries a state hash. */
         public AppendEntries(long term, EntryId prevLog, List<LogEntry> entries, long leaderCommit, long round) {
             this(term, prevLog, entries, leaderCommit, round, 0, Digest.NONE);
-        }
-
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onAppendEntries(from, this);
         }
     }
 
@@ -138,11 +116,6 @@ public sealed interface Message {
             return new AppendEntriesReply(
                     term, success, Math.min(matchIndex, index), rejectedIndex, hint, round, leaseGrantNanos, digest);
         }
-
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onAppendEntriesReply(from, this);
-        }
     }
 
     /**
@@ -166,11 +139,6 @@ public sealed interface Message {
         }
 
         @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onInstallSnapshot(from, this);
-        }
-
-        @Override
         public String toString() {
             return "InstallSnapshot[term=" + term + ", transfer=" + transfer + ", lastIncluded=" + lastIncluded
                     + ", offset=" + offset + ", " + data.remaining() + " bytes, done=" + done + "]";
@@ -186,81 +154,29 @@ public sealed interface Message {
      * @param matchIndex the index up to which the logs match if the snapshot was installed or not needed, otherwise 0
      */
     record InstallSnapshotReply(long term, long transfer, boolean accepted, long offset, long matchIndex)
-            implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onInstallSnapshotReply(from, this);
-        }
-    }
+            implements Message {}
 
     /**
      * A follower asks the leader for a read index, so that it can serve linearizable reads itself (thesis §6.4).
      *
      * @param id a request ID that the follower never reuses, even after a restart
      */
-    record ReadIndex(long term, long id) implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onReadIndex(from, this);
-        }
-    }
+    record ReadIndex(long term, long id) implements Message {}
 
     /**
      * The response to {@link ReadIndex}, sent once leadership is confirmed.
      *
      * @param readIndex the index that the follower must apply before it serves the read
      */
-    record ReadIndexReply(long term, long id, long readIndex) implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onReadIndexReply(from, this);
-        }
-    }
+    record ReadIndexReply(long term, long id, long readIndex) implements Message {}
 
     /** Tells the target of a leadership transfer to start an election immediately (thesis §3.10). */
-    record TimeoutNow(long term) implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onTimeoutNow(from, this);
-        }
-    }
+    record TimeoutNow(long term) implements Message {}
 
     /**
      * Tells a follower that it lacks an entry that it has acknowledged; see {@link LogLossDetector}.
      *
      * @param directoryId the data directory that has lost the entry; a delayed message must not affect its successor
      */
-    record LogLost(long term, long index, String directoryId) implements Message {
-        @Override
-        public void deliverTo(Handler handler, NodeId from) {
-            handler.onLogLost(from, this);
-        }
-    }
-
-    /** One method per kind of message. */
-    interface Handler {
-        void onPreVote(NodeId from, PreVote request);
-
-        void onPreVoteReply(NodeId from, PreVoteReply reply);
-
-        void onRequestVote(NodeId from, RequestVote request);
-
-        void onRequestVoteReply(NodeId from, RequestVoteReply reply);
-
-        void onAppendEntries(NodeId from, AppendEntries request);
-
-        void onAppendEntriesReply(NodeId from, AppendEntriesReply reply);
-
-        void onInstallSnapshot(NodeId from, InstallSnapshot request);
-
-        void onInstallSnapshotReply(NodeId from, InstallSnapshotReply reply);
-
-        void onReadIndex(NodeId from, ReadIndex request);
-
-        void onReadIndexReply(NodeId from, ReadIndexReply reply);
-
-        void onTimeoutNow(NodeId from, TimeoutNow request);
-
-        void onLogLost(NodeId from, LogLost notice);
-    }
+    record LogLost(long term, long index, String directoryId) implements Message {}
 }

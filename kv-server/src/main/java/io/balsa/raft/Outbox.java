@@ -56,16 +56,28 @@ final class Outbox {
      */
     boolean allowsDeferredWrite() {
         for (Envelope envelope : messagesAfterWrite) {
-            Message message = envelope.message();
-            if (!(message instanceof Message.AppendEntriesReply
-                    || message instanceof Message.ReadIndex
-                    || message instanceof Message.ReadIndexReply
-                    || message instanceof Message.PreVoteReply
-                    || message instanceof Message.TimeoutNow)) {
+            if (!allowsDeferredWrite(envelope.message())) {
                 return false;
             }
         }
         return transitions.isEmpty();
+    }
+
+    private static boolean allowsDeferredWrite(Message message) {
+        return switch (message) {
+            case Message.AppendEntriesReply _,
+                    Message.ReadIndex _,
+                    Message.ReadIndexReply _,
+                    Message.PreVoteReply _,
+                    Message.TimeoutNow _ -> true;
+            case Message.PreVote _,
+                    Message.RequestVote _,
+                    Message.RequestVoteReply _,
+                    Message.AppendEntries _,
+                    Message.InstallSnapshot _,
+                    Message.InstallSnapshotReply _,
+                    Message.LogLost _ -> false;
+        };
     }
 
     /** Combines the collected output and the arguments into a {@link Ready}, and empties the outbox. */

@@ -57,7 +57,7 @@ final class PreCandidate extends RaftRole {
      * only once, because under a partial partition it may be the only one that can win.
      */
     @Override
-    public void onPreVote(NodeId from, Message.PreVote request) {
+    void onPreVote(NodeId from, Message.PreVote request) {
         super.onPreVote(from, request);
         EntryId last = raft.log().last();
         boolean rivalIsAhead = !last.isAtLeastAsUpToDateAs(request.lastLog());
@@ -70,7 +70,7 @@ final class PreCandidate extends RaftRole {
     }
 
     @Override
-    public void onPreVoteReply(NodeId from, Message.PreVoteReply reply) {
+    void onPreVoteReply(NodeId from, Message.PreVoteReply reply) {
         raft.voteRecorder()
                 .responded(
                         from, reply.voteGranted() ? reply.term() : raft.currentTerm() + 1, true, reply.voteGranted());
@@ -85,7 +85,7 @@ final class PreCandidate extends RaftRole {
 
     /** Votes like a follower: a pre-vote does not use up this server's vote in the current term. */
     @Override
-    public void onRequestVote(NodeId from, Message.RequestVote request) {
+    void onRequestVote(NodeId from, Message.RequestVote request) {
         if (raft.voteRules().decideVote(from, request) == Vote.Verdict.GRANTED) {
             raft.becomeFollower(request.term(), null, Transition.Trigger.VOTED).onRequestVote(from, request);
         } else {

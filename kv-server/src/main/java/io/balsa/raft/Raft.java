@@ -108,7 +108,7 @@ public final class Raft {
             return;
         }
         if (message instanceof Message.PreVote || message instanceof Message.PreVoteReply) {
-            message.deliverTo(role, from); // A pre-vote request never changes our term (thesis §9.6).
+            role.receive(from, message); // A pre-vote request never changes our term (thesis §9.6).
             return;
         }
         if (message instanceof Message.RequestVote vote && voteRules.ignores(vote)) {
@@ -124,7 +124,7 @@ public final class Raft {
         if (message.term() < currentTerm()) {
             rejectStale(from, message);
         } else {
-            message.deliverTo(role, from);
+            role.receive(from, message);
         }
     }
 
@@ -566,12 +566,21 @@ public final class Raft {
      * mistake a round from the old term for a confirmation of its reads.
      */
     private void rejectStale(NodeId from, Message message) {
-        if (message instanceof Message.AppendEntries) {
-            sendAfterWrite(from, new Message.AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0));
-        } else if (message instanceof Message.RequestVote vote) {
-            role.onRequestVote(from, vote);
-        } else if (message instanceof Message.InstallSnapshot) {
-            sendAfterWrite(from, new Message.InstallSnapshotReply(currentTerm(), 0, false, 0, 0));
+        switch (message) {
+            case Message.AppendEntries _ ->
+                sendAfterWrite(from, new Message.AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0));
+            case Message.RequestVote vote -> role.onRequestVote(from, vote);
+            case Message.InstallSnapshot _ ->
+                sendAfterWrite(from, new Message.InstallSnapshotReply(currentTerm(), 0, false, 0, 0));
+            case Message.PreVote _,
+                    Message.PreVoteReply _,
+                    Message.RequestVoteReply _,
+                    Message.AppendEntriesReply _,
+                    Message.InstallSnapshotReply _,
+                    Message.ReadIndex _,
+                    Message.ReadIndexReply _,
+                    Message.TimeoutNow _,
+                    Message.LogLost _ -> {}
         }
     }
 }

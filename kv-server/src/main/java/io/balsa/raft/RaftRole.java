@@ -3,7 +3,7 @@ package io.balsa.raft;
 import org.jspecify.annotations.Nullable;
 
 /** A server's role in the current term, with its part of "Rules for Servers" in Figure 2. */
-abstract sealed class RaftRole implements Message.Handler permits Follower, PreCandidate, Candidate, Leader {
+abstract sealed class RaftRole permits Follower, PreCandidate, Candidate, Leader {
     final Raft raft;
 
     RaftRole(Raft raft) {
@@ -68,21 +68,36 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
         }
     }
 
-    @Override
-    public void onPreVote(NodeId from, Message.PreVote request) {
+    /** Passes a message to the method for its type. */
+    final void receive(NodeId from, Message message) {
+        switch (message) {
+            case Message.PreVote request -> onPreVote(from, request);
+            case Message.PreVoteReply reply -> onPreVoteReply(from, reply);
+            case Message.RequestVote request -> onRequestVote(from, request);
+            case Message.RequestVoteReply reply -> onRequestVoteReply(from, reply);
+            case Message.AppendEntries request -> onAppendEntries(from, request);
+            case Message.AppendEntriesReply reply -> onAppendEntriesReply(from, reply);
+            case Message.InstallSnapshot request -> onInstallSnapshot(from, request);
+            case Message.InstallSnapshotReply reply -> onInstallSnapshotReply(from, reply);
+            case Message.ReadIndex request -> onReadIndex(from, request);
+            case Message.ReadIndexReply reply -> onReadIndexReply(from, reply);
+            case Message.TimeoutNow request -> onTimeoutNow(from, request);
+            case Message.LogLost notice -> onLogLost(from, notice);
+        }
+    }
+
+    void onPreVote(NodeId from, Message.PreVote request) {
         Vote.Verdict verdict = raft.voteRules().decidePreVote(request);
         boolean granted = verdict == Vote.Verdict.GRANTED;
         raft.voteRecorder().decided(from, request, verdict);
         raft.sendAfterWrite(from, new Message.PreVoteReply(granted ? request.term() : raft.currentTerm(), granted));
     }
 
-    @Override
-    public void onPreVoteReply(NodeId from, Message.PreVoteReply reply) {
+    void onPreVoteReply(NodeId from, Message.PreVoteReply reply) {
         // Ignore a late response: the pre-vote has ended.
     }
 
-    @Override
-    public void onRequestVote(NodeId from, Message.RequestVote request) {
+    void onRequestVote(NodeId from, Message.RequestVote request) {
         Vote.Verdict verdict = raft.voteRules().decideVote(from, request);
         boolean granted = verdict == Vote.Verdict.GRANTED;
         if (granted) {
@@ -97,52 +112,43 @@ abstract sealed class RaftRole implements Message.Handler permits Follower, PreC
         // Only a follower grants votes.
     }
 
-    @Override
-    public void onRequestVoteReply(NodeId from, Message.RequestVoteReply reply) {
+    void onRequestVoteReply(NodeId from, Message.RequestVoteReply reply) {
         // Ignore a late vote: the election has ended.
     }
 
     /** Becomes a follower of the sender, which has won this term's election (§5.2). */
-    @Override
-    public void onAppendEntries(NodeId from, Message.AppendEntries request) {
+    void onAppendEntries(NodeId from, Message.AppendEntries request) {
         raft.becomeFollower(request.term(), from, Transition.Trigger.FOUND_LEADER)
                 .onAppendEntries(from, request);
     }
 
-    @Override
-    public void onAppendEntriesReply(NodeId from, Message.AppendEntriesReply reply) {
+    void onAppendEntriesReply(NodeId from, Message.AppendEntriesReply reply) {
         // Ignore a late response: this server is no longer the leader.
     }
 
     /** Becomes a follower of the sender, which has won this term's election (§5.2). */
-    @Override
-    public void onInstallSnapshot(NodeId from, Message.InstallSnapshot request) {
+    void onInstallSnapshot(NodeId from, Message.InstallSnapshot request) {
         raft.becomeFollower(request.term(), from, Transition.Trigger.FOUND_LEADER)
                 .onInstallSnapshot(from, request);
     }
 
-    @Override
-    public void onInstallSnapshotReply(NodeId from, Message.InstallSnapshotReply reply) {
+    void onInstallSnapshotReply(NodeId from, Message.InstallSnapshotReply reply) {
         // Ignore a late response: this server is no longer the leader.
     }
 
-    @Override
-    public void onReadIndex(NodeId from, Message.ReadIndex request) {
+    void onReadIndex(NodeId from, Message.ReadIndex request) {
         // Only the leader handles this request. The sender will retry.
     }
 
-    @Override
-    public void onReadIndexReply(NodeId from, Message.ReadIndexReply reply) {
+    void onReadIndexReply(NodeId from, Message.ReadIndexReply reply) {
         // Ignore a late response: this server is no longer a follower.
     }
 
-    @Override
-    public void onTimeoutNow(NodeId from, Message.TimeoutNow request) {
+    void onTimeoutNow(NodeId from, Message.TimeoutNow request) {
         // Only a follower can take over from its leader.
     }
 
-    @Override
-    public void onLogLost(NodeId from, Message.LogLost notice) {
+    void onLogLost(NodeId from, Message.LogLost notice) {
         raft.recordLogLoss(notice);
     }
 }

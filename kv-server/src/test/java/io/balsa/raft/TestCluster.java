@@ -321,21 +321,27 @@ final class TestCluster {
     }
 
     private static void runSnapshotTask(Server server, SnapshotTask task) {
-        if (task instanceof SnapshotTask.Read read) {
-            int chunk = server.reading.merge(read.transfer(), 1, Integer::sum) - 1;
-            byte[] all = ("all up to " + server.appliedIndex).getBytes(StandardCharsets.UTF_8);
-            int end = Math.min(all.length, 4 * chunk + 4);
-            ByteBuffer data = ByteBuffer.wrap(Arrays.copyOfRange(all, 4 * chunk, end));
-            server.raft
-                    .snapshotResults()
-                    .read(new SnapshotChunk(read.transfer(), server.appliedIndex, 4L * chunk, data, end == all.length));
-        } else if (task instanceof SnapshotTask.EndRead end) {
-            server.reading.remove(end.transfer());
-        } else if (task instanceof SnapshotTask.Store store) {
-            Message.InstallSnapshot chunk = store.chunk();
-            server.raft
-                    .snapshotResults()
-                    .stored(chunk.transferId(), chunk.offset() + chunk.data().remaining(), chunk.done());
+        switch (task) {
+            case SnapshotTask.Read read -> {
+                int chunk = server.reading.merge(read.transfer(), 1, Integer::sum) - 1;
+                byte[] all = ("all up to " + server.appliedIndex).getBytes(StandardCharsets.UTF_8);
+                int end = Math.min(all.length, 4 * chunk + 4);
+                ByteBuffer data = ByteBuffer.wrap(Arrays.copyOfRange(all, 4 * chunk, end));
+                server.raft
+                        .snapshotResults()
+                        .read(new SnapshotChunk(
+                                read.transfer(), server.appliedIndex, 4L * chunk, data, end == all.length));
+            }
+            case SnapshotTask.EndRead end -> server.reading.remove(end.transfer());
+            case SnapshotTask.Store store -> {
+                Message.InstallSnapshot chunk = store.chunk();
+                server.raft
+                        .snapshotResults()
+                        .stored(
+                                chunk.transferId(),
+                                chunk.offset() + chunk.data().remaining(),
+                                chunk.done());
+            }
         }
     }
 

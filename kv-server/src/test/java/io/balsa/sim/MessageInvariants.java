@@ -52,19 +52,23 @@ final class MessageInvariants implements Checks {
                     envelope,
                     durable);
         }
-        if (message instanceof Message.RequestVoteReply reply && reply.voteGranted()) {
-            checkVote(server, reply.term(), envelope.to());
-        } else if (message instanceof Message.AppendEntries request) {
-            checkVote(server, request.term(), server.id);
-            checkAppendEntries(server, envelope, request);
-        } else if (message instanceof Message.AppendEntriesReply reply && reply.success()) {
-            checkAcknowledgement(server, envelope, reply.matchIndex());
-        } else if (message instanceof Message.InstallSnapshot request) {
-            checkVote(server, request.term(), server.id);
-            simulation.committed.checkSnapshot(server.id.toString(), request.lastIncluded());
-            checkSnapshotIsNeeded(server, envelope);
-        } else if (message instanceof Message.InstallSnapshotReply reply && reply.matchIndex() > 0) {
-            checkAcknowledgement(server, envelope, reply.matchIndex());
+        switch (message) {
+            case Message.RequestVoteReply reply
+            when reply.voteGranted() -> checkVote(server, reply.term(), envelope.to());
+            case Message.AppendEntries request -> {
+                checkVote(server, request.term(), server.id);
+                checkAppendEntries(server, envelope, request);
+            }
+            case Message.AppendEntriesReply reply
+            when reply.success() -> checkAcknowledgement(server, envelope, reply.matchIndex());
+            case Message.InstallSnapshot request -> {
+                checkVote(server, request.term(), server.id);
+                simulation.committed.checkSnapshot(server.id.toString(), request.lastIncluded());
+                checkSnapshotIsNeeded(server, envelope);
+            }
+            case Message.InstallSnapshotReply reply
+            when reply.matchIndex() > 0 -> checkAcknowledgement(server, envelope, reply.matchIndex());
+            default -> {}
         }
     }
 

@@ -280,28 +280,33 @@ final class SimulatedClient {
             ByteBuffer bytes,
             WriteResult result) {
         simulation.checks.observe(server, process);
-        if (result instanceof WriteResult.Applied && server.diverged()) {
-            respond(call, attempt, () -> unknown(call)); // A diverged server may report a wrong outcome.
-        } else if (result instanceof WriteResult.Applied applied) {
-            checkApplied(call, bytes, applied);
-            respond(call, attempt, () -> ok(call, applied));
-        } else if (result instanceof WriteResult.NotApplied notApplied) {
-            if (!call.isIdempotent()
-                    && (call.command instanceof Command.Put || call.command instanceof Command.Append)) {
-                simulation.recordNotApplied(bytes);
+        switch (result) {
+            case WriteResult.Applied _
+            when server.diverged() ->
+                respond(call, attempt, () -> unknown(call)); // A diverged server may report a wrong outcome.
+            case WriteResult.Applied applied -> {
+                checkApplied(call, bytes, applied);
+                respond(call, attempt, () -> ok(call, applied));
             }
-            simulation.count(notApplied.reason().name());
-            respond(call, attempt, () -> notApplied(call, notApplied.leader()));
-        } else if (result instanceof WriteResult.Unknown unknown) {
-            simulation.count(unknown.reason().name());
-            respond(call, attempt, () -> {
-                leader = unknown.leader();
-                if (unknown.reason() == Uncertainty.KEY_FORGOTTEN) {
-                    giveUp(call);
-                } else {
-                    unknown(call);
+            case WriteResult.NotApplied notApplied -> {
+                if (!call.isIdempotent()
+                        && (call.command instanceof Command.Put || call.command instanceof Command.Append)) {
+                    simulation.recordNotApplied(bytes);
                 }
-            });
+                simulation.count(notApplied.reason().name());
+                respond(call, attempt, () -> notApplied(call, notApplied.leader()));
+            }
+            case WriteResult.Unknown unknown -> {
+                simulation.count(unknown.reason().name());
+                respond(call, attempt, () -> {
+                    leader = unknown.leader();
+                    if (unknown.reason() == Uncertainty.KEY_FORGOTTEN) {
+                        giveUp(call);
+                    } else {
+                        unknown(call);
+                    }
+                });
+            }
         }
     }
 
@@ -326,18 +331,22 @@ final class SimulatedClient {
             Query query,
             ReadResult result) {
         simulation.checks.observe(server, process);
-        if (result instanceof ReadResult.Served && server.diverged()) {
-            respond(call, attempt, () -> notApplied(call, null)); // Ignore reads from a diverged server.
-        } else if (result instanceof ReadResult.Served served) {
-            QueryResult found = served.result();
-            if (served.consistency() == Consistency.LEASE) {
-                simulation.count("lease read");
+        switch (result) {
+            case ReadResult.Served _
+            when server.diverged() ->
+                respond(call, attempt, () -> notApplied(call, null)); // Ignore reads from a diverged server.
+            case ReadResult.Served served -> {
+                QueryResult found = served.result();
+                if (served.consistency() == Consistency.LEASE) {
+                    simulation.count("lease read");
+                }
+                checkRead(call, server, process, query, found);
+                respond(call, attempt, () -> ok(call, found, served.leader()));
             }
-            checkRead(call, server, process, query, found);
-            respond(call, attempt, () -> ok(call, found, served.leader()));
-        } else if (result instanceof ReadResult.Refused refused) {
-            simulation.count("READ_" + refused.reason().name());
-            respond(call, attempt, () -> notApplied(call, refused.leader()));
+            case ReadResult.Refused refused -> {
+                simulation.count("READ_" + refused.reason().name());
+                respond(call, attempt, () -> notApplied(call, refused.leader()));
+            }
         }
     }
 

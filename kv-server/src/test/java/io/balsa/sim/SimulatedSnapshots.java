@@ -100,12 +100,11 @@ final class SimulatedSnapshots implements Snapshots {
 
     @Override
     public void start(SnapshotTask task) {
-        if (task instanceof SnapshotTask.Read read) {
-            readerFreeMicros = later(readerFreeMicros, () -> read(read.transfer()));
-        } else if (task instanceof SnapshotTask.EndRead end) {
-            readerFreeMicros = later(readerFreeMicros, () -> outgoing.remove(end.transfer()));
-        } else if (task instanceof SnapshotTask.Store store) {
-            writerFreeMicros = later(writerFreeMicros, () -> store(store.chunk()));
+        switch (task) {
+            case SnapshotTask.Read read -> readerFreeMicros = later(readerFreeMicros, () -> read(read.transfer()));
+            case SnapshotTask.EndRead end ->
+                readerFreeMicros = later(readerFreeMicros, () -> outgoing.remove(end.transfer()));
+            case SnapshotTask.Store store -> writerFreeMicros = later(writerFreeMicros, () -> store(store.chunk()));
         }
     }
 

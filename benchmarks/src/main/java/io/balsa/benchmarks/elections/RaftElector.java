@@ -30,18 +30,20 @@ final class RaftElector implements Elector {
         @Override
         public String toString() {
             long term = message.term();
-            if (message instanceof Message.PreVote) {
-                return "pre-vote for term " + term + "?";
-            } else if (message instanceof Message.RequestVote) {
-                return "vote in term " + term + "?";
-            } else if (message instanceof Message.PreVoteReply reply) {
-                return reply.voteGranted() ? "pre-vote" : "denied";
-            } else if (message instanceof Message.RequestVoteReply reply) {
-                return reply.voteGranted() ? "vote" : "no vote";
-            } else if (message instanceof Message.AppendEntries) {
-                return "leader of term " + term;
-            }
-            return message instanceof Message.AppendEntriesReply ? "ok" : String.valueOf(message);
+            return switch (message) {
+                case Message.PreVote _ -> "pre-vote for term " + term + "?";
+                case Message.RequestVote _ -> "vote in term " + term + "?";
+                case Message.PreVoteReply reply -> reply.voteGranted() ? "pre-vote" : "denied";
+                case Message.RequestVoteReply reply -> reply.voteGranted() ? "vote" : "no vote";
+                case Message.AppendEntries _ -> "leader of term " + term;
+                case Message.AppendEntriesReply _ -> "ok";
+                case Message.InstallSnapshot _,
+                        Message.InstallSnapshotReply _,
+                        Message.ReadIndex _,
+                        Message.ReadIndexReply _,
+                        Message.TimeoutNow _,
+                        Message.LogLost _ -> String.valueOf(message);
+            };
         }
     }
 

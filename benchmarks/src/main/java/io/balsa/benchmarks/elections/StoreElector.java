@@ -30,19 +30,20 @@ final class StoreElector implements Elector {
 
     @Override
     public void receive(int from, Payload payload) {
-        if (payload instanceof StoreServer.Traffic traffic) {
-            server.receive(traffic);
-        } else if (payload instanceof Calls.Response answer) {
-            store.answered(answer);
-        } else if (payload instanceof Calls.Request question) {
-            StoreClient.Request request = (StoreClient.Request) question.what();
-            request.work().at(server, result -> {
-                boolean isRoutine = request.isRoutine() && !StoreLabels.isNotification(result);
-                machine.send(
-                        from,
-                        new Calls.Response(
-                                question.number(), new StoreClient.Reply(result, isRoutine, server.leader())));
-            });
+        switch (payload) {
+            case StoreServer.Traffic traffic -> server.receive(traffic);
+            case Calls.Response answer -> store.answered(answer);
+            case Calls.Request question -> {
+                StoreClient.Request request = (StoreClient.Request) question.what();
+                request.work().at(server, result -> {
+                    boolean isRoutine = request.isRoutine() && !StoreLabels.isNotification(result);
+                    machine.send(
+                            from,
+                            new Calls.Response(
+                                    question.number(), new StoreClient.Reply(result, isRoutine, server.leader())));
+                });
+            }
+            default -> {}
         }
     }
 

@@ -14,17 +14,13 @@ final class StoreLabels {
     }
 
     static String of(Object result) {
-        if (result instanceof Outcome.Granted || result instanceof Outcome.Written) {
-            return "acquired";
-        } else if (result instanceof Outcome.LockHeld) {
-            return "held";
-        } else if (result instanceof Outcome.Waiting) {
-            return "wait";
-        } else if (result instanceof Outcome.PreconditionFailed) {
-            return "too late";
-        } else if (result instanceof QueryResult.QueueEntry queueEntry) {
-            return queueEntry.holds() ? "lock granted" : "still waiting";
-        }
-        return "done";
+        return switch (result) {
+            case Outcome.Granted _, Outcome.Written _ -> "acquired";
+            case Outcome.LockHeld _ -> "held";
+            case Outcome.Waiting _ -> "wait";
+            case Outcome.PreconditionFailed _ -> "too late";
+            case QueryResult.QueueEntry queueEntry -> queueEntry.holds() ? "lock granted" : "still waiting";
+            case null, default -> "done";
+        };
     }
 }

@@ -29,7 +29,7 @@ final class AccessBugs {
                         .from(12_101)
                         .by(TABLE, "dropToken(old.token());", "old.token();"),
                 tested("etcd's API creates the operator user", "73", MODEL)
-                        .by(TABLE, "enable(command.sessionEpoch())", "enableWithOperator()"),
+                        .by(TABLE, "enable(sessionEpoch)", "enableWithOperator()"),
                 tested("a grant on one key is stored as a prefix", "73", MODEL)
                         .by(
                                 TABLE,

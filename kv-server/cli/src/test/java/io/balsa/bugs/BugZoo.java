@@ -246,8 +246,8 @@ public final class BugZoo {
                         .by(
                                 new Patch(
                                         "raft/Raft.java",
-                                        "message instanceof Message.AppendEntries) {",
-                                        "message instanceof Message.AppendEntries request) {"),
+                                        "case Message.AppendEntries _ ->",
+                                        "case Message.AppendEntries request ->"),
                                 new Patch(
                                         "raft/Raft.java",
                                         "AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0)",
@@ -285,8 +285,8 @@ public final class BugZoo {
                 scripted("a stale leader is not informed of the new term", "14", "11-higher-term-server-rejoins.txt")
                         .by(
                                 "raft/Raft.java",
-                                "if (message instanceof Message.AppendEntries) {\n            sendAfterWrite",
-                                "if (false) {\n            sendAfterWrite"),
+                                "sendAfterWrite(from, new Message.AppendEntriesReply(currentTerm(), false, 0, 0, EntryId.NONE, 0));",
+                                "{}"),
                 scripted("a live leader is disturbed by candidates", "15", "12-partial-partition-keeps-leader.txt")
                         .by(
                                 new Patch("raft/VoteRules.java", "if (raft.hasLiveLeader()) {", "if (false) {"),
@@ -400,8 +400,8 @@ public final class BugZoo {
                 simulated("a retry is applied again", "22", "OutcomesFollowTheLog", "Linearizability")
                         .by(
                                 "kv/machine/KvStateMachine.java",
-                                "return idempotency.applyOnce(idempotent, bytes, user, this);",
-                                "return idempotent.command().accept(this);"),
+                                "idempotency.applyOnce(idempotent, bytes, user, () -> dispatch(idempotent.command()))",
+                                "dispatch(idempotent.command())"),
                 simulated(
                                 "a restart forgets which idempotency keys are the oldest",
                                 "23",
@@ -473,8 +473,8 @@ public final class BugZoo {
                 seenByClients("(seen by clients) a retry is applied again", "22")
                         .by(
                                 "kv/machine/KvStateMachine.java",
-                                "return idempotency.applyOnce(idempotent, bytes, user, this);",
-                                "return idempotent.command().accept(this);"),
+                                "idempotency.applyOnce(idempotent, bytes, user, () -> dispatch(idempotent.command()))",
+                                "dispatch(idempotent.command())"),
                 seenByClients("(seen by clients) a late retry is applied again", "22")
                         .within(500)
                         .from(185)

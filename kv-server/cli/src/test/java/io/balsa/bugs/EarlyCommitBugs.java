@@ -60,8 +60,8 @@ final class EarlyCommitBugs {
                                 LOOP_TEST + "leaderStoresItsCopyBeforeAFollowerGivesUpItsStore")
                         .by(
                                 "raft/Outbox.java",
-                                "|| message instanceof Message.TimeoutNow",
-                                "|| message instanceof Message.TimeoutNow || message instanceof Message.LogLost"),
+                                "Message.LogLost _ -> false;",
+                                "Message.LogLost _ -> message instanceof Message.LogLost;"),
                 simulated("a leader with a hung disk stays while its followers commit", "HungDiskSilencesServer")
                         .by(WRITER, "? overdueNanosMax", "? Long.MAX_VALUE"),
                 tested(

@@ -34,7 +34,10 @@ final class FollowerReadBugs {
                                 CONFIRMED
                                         + " || !raft.membership().isVoter(from) && peers.containsKey(from) && raft.membership().majority() == 2"),
                 counts("a read request from a replaced disk")
-                        .by("raft/Message.java", "|| this instanceof ReadIndex", ""),
+                        .by(
+                                "raft/Message.java",
+                                "ReadIndex _ -> true;",
+                                "ReadIndex _ -> !(this instanceof ReadIndex);"),
                 counts("a leader that is being removed")
                         .from(150)
                         .by(

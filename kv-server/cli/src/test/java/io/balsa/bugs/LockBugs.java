@@ -90,14 +90,13 @@ final class LockBugs {
                                 MACHINE,
                                 "long holder = locks.holder(fenced.name());",
                                 "long holder = locks.holder(fenced.name());\n"
-                                        + "if (fenced.command() instanceof LeaseCommand.Revoke) { return new LeaseCommand.Revoke(holder).accept(this); }"),
+                                        + "if (fenced.command() instanceof LeaseCommand.Revoke) { return dispatch(new LeaseCommand.Revoke(holder)); }"),
                 tested("a retried lock request is queued twice", "65", CONTRACT + "retriedAcquireKeepsItsQueuePosition")
                         .by(
                                 MACHINE,
-                                "return idempotency.applyOnce(idempotent, bytes, user, this);",
+                                "return idempotency.applyOnce(",
                                 "return idempotent.command() instanceof LeaseCommand.Acquire ?"
-                                        + " idempotent.command().accept(this) : idempotency.applyOnce(idempotent,"
-                                        + " bytes, user, this);"),
+                                        + " dispatch(idempotent.command()) : idempotency.applyOnce("),
                 tested(
                                 "fencing tokens restart when a lock becomes free",
                                 "61",

@@ -34,7 +34,7 @@ final class StepDownBugs {
                         .by(
                                 "kv/machine/RenewalForecast.java",
                                 "change(stepDown.fence()).revokeIndex = examinedIndex;",
-                                ""),
+                                "{}"),
                 tested(
                                 "after a step-down, the client releases the lock before the task ends",
                                 CATEGORY,

@@ -37,7 +37,7 @@ final class TransactionBugs {
                                 new Patch(TRANSACTIONS, "        boolean succeeded = true;", """
                                         boolean succeeded = true;
                                         Draft early = new Draft();
-                                        try { txn.then().stream().limit(1).forEach(first -> first.accept(early)); }
+                                        try { txn.then().stream().limit(1).forEach(early::execute); }
                                         catch (RejectedException ignored) { }"""),
                                 new Patch(
                                         TRANSACTIONS,

@@ -40,7 +40,7 @@ import java.util.List;
  *   salt         random:16 | iterations:4
  * </pre>
  */
-public final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer> {
+public final class AccessCodec {
     static final byte SWITCH = 17;
     private static final byte PUT_ROLE = 18;
     private static final byte DELETE_ROLE = 19;
@@ -73,8 +73,21 @@ public final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer
         return out.put(rest);
     }
 
-    @Override
-    public ByteBuffer onSetAuthEnabled(AccessCommand.SetAuthEnabled command) {
+    /** Returns the head followed by the command's body, positioned at the end. */
+    ByteBuffer write(AccessCommand command) {
+        return switch (command) {
+            case AccessCommand.SetAuthEnabled set -> setAuthEnabled(set);
+            case AccessCommand.PutRole(Role role) -> named(PUT_ROLE, role.name(), record(role));
+            case AccessCommand.DeleteRole(String name) -> named(DELETE_ROLE, name);
+            case AccessCommand.PutUser(String name, List<String> roles) -> named(PUT_USER, name, record(roles));
+            case AccessCommand.DeleteUser(String name) -> named(DELETE_USER, name);
+            case AccessCommand.PutToken put -> putToken(put);
+            case AccessCommand.DeleteToken(long id) -> begin(DELETE_TOKEN, 8).putLong(id);
+            case AccessEdit edit -> AccessEditCodec.write(head, edit);
+        };
+    }
+
+    private ByteBuffer setAuthEnabled(AccessCommand.SetAuthEnabled command) {
         byte[] details = record(command.details());
         ByteBuffer out = begin(
                 details.length == 0 ? SWITCH : DETAILED_SWITCH,
@@ -83,28 +96,7 @@ public final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer
         return out.put(details);
     }
 
-    @Override
-    public ByteBuffer onPutRole(AccessCommand.PutRole command) {
-        return named(PUT_ROLE, command.role().name(), record(command.role()));
-    }
-
-    @Override
-    public ByteBuffer onDeleteRole(AccessCommand.DeleteRole command) {
-        return named(DELETE_ROLE, command.name());
-    }
-
-    @Override
-    public ByteBuffer onPutUser(AccessCommand.PutUser command) {
-        return named(PUT_USER, command.name(), record(command.roles()));
-    }
-
-    @Override
-    public ByteBuffer onDeleteUser(AccessCommand.DeleteUser command) {
-        return named(DELETE_USER, command.name());
-    }
-
-    @Override
-    public ByteBuffer onPutToken(AccessCommand.PutToken command) {
+    private ByteBuffer putToken(AccessCommand.PutToken command) {
         byte[] details = record(command.details());
         ByteBuffer out = begin(
                 details.length == 0 ? PUT_TOKEN : DETAILED_PUT_TOKEN,
@@ -112,16 +104,6 @@ public final class AccessCodec implements AccessCommand.AccessHandler<ByteBuffer
         command.token().writeTo(out);
         writeName(command.user(), out);
         return out.put(details);
-    }
-
-    @Override
-    public ByteBuffer onDeleteToken(AccessCommand.DeleteToken command) {
-        return begin(DELETE_TOKEN, 8).putLong(command.id());
-    }
-
-    @Override
-    public ByteBuffer onEdit(AccessEdit command) {
-        return AccessEditCodec.write(head, command);
     }
 
     /** Decodes a command whose {@code kind} byte has already been read from {@code in}. */

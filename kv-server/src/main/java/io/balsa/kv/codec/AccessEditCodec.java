@@ -52,72 +52,32 @@ final class AccessEditCodec {
     /** Returns {@code head} and the body, positioned at the end. */
     static ByteBuffer write(byte[] head, AccessEdit edit) {
         ByteBuffer out = ByteBuffer.allocate(head.length + BODY_BYTES_MAX).put(head);
-        ByteBuffer written = edit.accept(new Writer(out));
-        return ByteBuffer.allocate(written.position()).put(written.flip());
+        switch (edit) {
+            case AccessEdit.AddUser add -> writePassword(add.password(), named(ADD_USER, add.name(), out));
+            case AccessEdit.SetPassword set -> writePassword(set.password(), named(SET_PASSWORD, set.user(), out));
+            case AccessEdit.SetUserRole(String user, String role, boolean granted) -> {
+                AccessCodec.writeName(role, named(SET_USER_ROLE, user, out));
+                out.put((byte) (granted ? 1 : 0));
+            }
+            case AccessEdit.AddRole(String name) -> AccessCodec.writeName(name, out.put(ADD_ROLE));
+            case AccessEdit.RemoveRole(String name) -> AccessCodec.writeName(name, out.put(REMOVE_ROLE));
+            case AccessEdit.SetGrant(String role, Role.Grant grant, boolean granted) -> {
+                AccessCodec.writeGrant(grant, named(SET_GRANT, role, out));
+                out.put((byte) (granted ? 1 : 0));
+            }
+            case AccessEdit.SetGrantKeepingLock(String role, Role.Grant grant) ->
+                AccessCodec.writeGrant(grant, named(SET_GRANT_KEEPING_LOCK, role, out));
+            case AccessEdit.EnableWithoutOperator(int sessionEpoch) ->
+                out.put(ENABLE_WITHOUT_OPERATOR).putInt(sessionEpoch);
+            case AccessEdit.RemoveOperator _ -> out.put(REMOVE_OPERATOR);
+            case AccessEdit.EnableForRoot _ -> out.put(ENABLE_FOR_ROOT);
+        }
+        return ByteBuffer.allocate(out.position()).put(out.flip());
     }
 
-    private record Writer(ByteBuffer out) implements AccessEdit.EditHandler<ByteBuffer> {
-        @Override
-        public ByteBuffer onAddUser(AccessEdit.AddUser add) {
-            AccessCodec.writeName(add.name(), out.put(ADD_USER));
-            writePassword(add.password(), out);
-            return out;
-        }
-
-        @Override
-        public ByteBuffer onSetPassword(AccessEdit.SetPassword set) {
-            AccessCodec.writeName(set.user(), out.put(SET_PASSWORD));
-            writePassword(set.password(), out);
-            return out;
-        }
-
-        @Override
-        public ByteBuffer onSetUserRole(AccessEdit.SetUserRole set) {
-            AccessCodec.writeName(set.user(), out.put(SET_USER_ROLE));
-            AccessCodec.writeName(set.role(), out);
-            return out.put((byte) (set.granted() ? 1 : 0));
-        }
-
-        @Override
-        public ByteBuffer onAddRole(AccessEdit.AddRole add) {
-            AccessCodec.writeName(add.name(), out.put(ADD_ROLE));
-            return out;
-        }
-
-        @Override
-        public ByteBuffer onRemoveRole(AccessEdit.RemoveRole remove) {
-            AccessCodec.writeName(remove.name(), out.put(REMOVE_ROLE));
-            return out;
-        }
-
-        @Override
-        public ByteBuffer onSetGrant(AccessEdit.SetGrant set) {
-            AccessCodec.writeName(set.role(), out.put(SET_GRANT));
-            AccessCodec.writeGrant(set.grant(), out);
-            return out.put((byte) (set.granted() ? 1 : 0));
-        }
-
-        @Override
-        public ByteBuffer onSetGrantKeepingLock(AccessEdit.SetGrantKeepingLock set) {
-            AccessCodec.writeName(set.role(), out.put(SET_GRANT_KEEPING_LOCK));
-            AccessCodec.writeGrant(set.grant(), out);
-            return out;
-        }
-
-        @Override
-        public ByteBuffer onEnableWithoutOperator(AccessEdit.EnableWithoutOperator enable) {
-            return out.put(ENABLE_WITHOUT_OPERATOR).putInt(enable.sessionEpoch());
-        }
-
-        @Override
-        public ByteBuffer onRemoveOperator(AccessEdit.RemoveOperator remove) {
-            return out.put(REMOVE_OPERATOR);
-        }
-
-        @Override
-        public ByteBuffer onEnableForRoot(AccessEdit.EnableForRoot enable) {
-            return out.put(ENABLE_FOR_ROOT);
-        }
+    private static ByteBuffer named(byte kind, String name, ByteBuffer out) {
+        AccessCodec.writeName(name, out.put(kind));
+        return out;
     }
 
     /** Decodes a command whose {@code kind} byte has already been read from {@code in}. */

@@ -161,7 +161,7 @@ public final class CommandCodec {
 
     /** Encodes a command into a read-only buffer. Throws IllegalArgumentException above {@link #COMMAND_BYTES_MAX}. */
     public static ByteBuffer encode(Command command) {
-        return command.accept(Encoder.BY_VERSION[command.version()]).flip().asReadOnlyBuffer();
+        return Encoder.BY_VERSION[command.version()].write(command).flip().asReadOnlyBuffer();
     }
 
     /** Decodes a command without moving the buffer's position. Values in it are views of the buffer, not copies. */
@@ -198,7 +198,7 @@ public final class CommandCodec {
     }
 
     /** Encodes a command's body after {@code head}, which holds the version and the enclosing wrappers. */
-    private static final class Encoder implements Command.Handler<ByteBuffer> {
+    private static final class Encoder {
         /** The encoders, indexed by command version. Index 0 is unused. */
         static final Encoder[] BY_VERSION = {
             of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7), of(8), of(9), of(10), of(11)
@@ -214,6 +214,25 @@ public final class CommandCodec {
             return new Encoder(new byte[] {(byte) version});
         }
 
+        /** Returns the head followed by the command's body, positioned at the end. */
+        ByteBuffer write(Command command) {
+            return switch (command) {
+                case Command.Put put -> put(put);
+                case Command.Delete delete -> delete(delete);
+                case Command.DeleteRange delete -> deleteRange(delete);
+                case Command.Idempotent idempotent -> idempotent(idempotent);
+                case Command.Sequenced sequenced -> sequenced(sequenced);
+                case Command.Txn txn -> txn(txn);
+                case Command.Append append -> append(append);
+                case Command.Fenced fenced -> fenced(fenced);
+                case Command.WithLease withLease -> withLease(withLease);
+                case Command.Authenticated authenticated -> authenticated(authenticated);
+                case LeaseCommand lease -> new LeaseCodec(head).write(lease);
+                case AccessCommand access -> new AccessCodec(head).write(access);
+                case HistoryCommand history -> HistoryCodec.write(head, history);
+            };
+        }
+
         /** Allocates a buffer for a body of {@code bytes} bytes, and writes the head and the kind. */
         private ByteBuffer begin(byte kind, long bytes) {
             long all = head.length + 1 + bytes;
@@ -224,8 +243,7 @@ public final class CommandCodec {
             return ByteBuffer.allocate((int) all).put(head).put(kind);
         }
 
-        @Override
-        public ByteBuffer onPut(Command.Put put) {
+        private ByteBuffer put(Command.Put put) {
             int keyBytes = put.key().length();
             ByteBuffer value = put.value();
             int conditionBytes = preconditionBytes(put.precondition());
@@ -236,8 +254,7 @@ public final class CommandCodec {
             return out.putInt(value.remaining()).put(value.duplicate());
         }
 
-        @Override
-        public ByteBuffer onDelete(Command.Delete delete) {
+        private ByteBuffer delete(Command.Delete delete) {
             int keyBytes = delete.key().length();
             ByteBuffer out = begin(DELETE, preconditionBytes(delete.precondition()) + 1L + 2 + keyBytes);
             writePrecondition(delete.precondition(), out);
@@ -246,15 +263,13 @@ public final class CommandCodec {
             return out;
         }
 
-        @Override
-        public ByteBuffer onDeleteRange(Command.DeleteRange delete) {
+        private ByteBuffer deleteRange(Command.DeleteRange delete) {
             ByteBuffer out = begin(DELETE_RANGE, 4 + rangeBytes(delete.range()));
             writeRange(delete.range(), out.putInt(delete.keysMax()));
             return out;
         }
 
-        @Override
-        public ByteBuffer onIdempotent(Command.Idempotent idempotent) {
+        private ByteBuffer idempotent(Command.Idempotent idempotent) {
             byte[] id = idempotent.id().text().getBytes(StandardCharsets.UTF_8);
             ByteBuffer wrapperHead = ByteBuffer.wrap(extendedHead(2 + id.length));
             wrapperHead
@@ -262,26 +277,23 @@ public final class CommandCodec {
                     .put(IDEMPOTENT)
                     .put((byte) id.length)
                     .put(id);
-            return idempotent.command().accept(new Encoder(wrapperHead.array()));
+            return new Encoder(wrapperHead.array()).write(idempotent.command());
         }
 
-        @Override
-        public ByteBuffer onSequenced(Command.Sequenced sequenced) {
+        private ByteBuffer sequenced(Command.Sequenced sequenced) {
             ByteBuffer wrapperHead = ByteBuffer.wrap(extendedHead(2 + WriteId.BYTES));
             sequenced.id().writeTo(wrapperHead.position(head.length).put(SEQUENCED));
             wrapperHead.put((byte) sequenced.command().version());
-            return sequenced.command().accept(new Encoder(wrapperHead.array()));
+            return new Encoder(wrapperHead.array()).write(sequenced.command());
         }
 
-        @Override
-        public ByteBuffer onTxn(Command.Txn txn) {
+        private ByteBuffer txn(Command.Txn txn) {
             ByteBuffer out = begin(TXN, TxnCodec.bytes(txn));
             TxnCodec.write(txn, out);
             return out;
         }
 
-        @Override
-        public ByteBuffer onAppend(Command.Append append) {
+        private ByteBuffer append(Command.Append append) {
             int prefixBytes = append.prefix().length();
             ByteBuffer value = append.value();
             ByteBuffer out = begin(APPEND, 2L + prefixBytes + 4 + value.remaining());
@@ -289,8 +301,7 @@ public final class CommandCodec {
             return out.putInt(value.remaining()).put(value.duplicate());
         }
 
-        @Override
-        public ByteBuffer onFenced(Command.Fenced fenced) {
+        private ByteBuffer fenced(Command.Fenced fenced) {
             int nameBytes = fenced.name().length();
             ByteBuffer wrapperHead = ByteBuffer.wrap(extendedHead(3 + nameBytes + 8));
             writeBytes(
@@ -298,38 +309,21 @@ public final class CommandCodec {
                     nameBytes,
                     wrapperHead.position(head.length).put(FENCED));
             wrapperHead.putLong(fenced.fence());
-            return fenced.command().accept(new Encoder(wrapperHead.array()));
+            return new Encoder(wrapperHead.array()).write(fenced.command());
         }
 
-        @Override
-        public ByteBuffer onWithLease(Command.WithLease withLease) {
+        private ByteBuffer withLease(Command.WithLease withLease) {
             ByteBuffer wrapperHead = ByteBuffer.wrap(extendedHead(17));
             wrapperHead.position(head.length).put(WITH_LEASE);
             wrapperHead.putLong(withLease.lease()).putLong(withLease.ttlMillis());
-            return withLease.command().accept(new Encoder(wrapperHead.array()));
+            return new Encoder(wrapperHead.array()).write(withLease.command());
         }
 
-        @Override
-        public ByteBuffer onAuthenticated(Command.Authenticated authenticated) {
+        private ByteBuffer authenticated(Command.Authenticated authenticated) {
             ByteBuffer wrapperHead =
                     ByteBuffer.wrap(extendedHead(1 + authenticated.caller().encodedBytes()));
             authenticated.caller().writeTo(wrapperHead.position(head.length).put(AUTHENTICATED));
-            return authenticated.command().accept(new Encoder(wrapperHead.array()));
-        }
-
-        @Override
-        public ByteBuffer onLease(LeaseCommand command) {
-            return command.accept(new LeaseCodec(head));
-        }
-
-        @Override
-        public ByteBuffer onAccess(AccessCommand command) {
-            return command.accept(new AccessCodec(head));
-        }
-
-        @Override
-        public ByteBuffer onHistory(HistoryCommand command) {
-            return HistoryCodec.write(head, command);
+            return new Encoder(wrapperHead.array()).write(authenticated.command());
         }
 
         /** Returns a copy of the head, extended by {@code bytes} bytes for another wrapper. */
@@ -400,16 +394,12 @@ public final class CommandCodec {
     }
 
     private static void writePrecondition(Precondition precondition, ByteBuffer out) {
-        if (precondition instanceof Precondition.None) {
-            out.put(NONE);
-        } else if (precondition instanceof Precondition.Absent) {
-            out.put(ABSENT);
-        } else if (precondition instanceof Precondition.Present) {
-            out.put(PRESENT);
-        } else if (precondition instanceof Precondition.ModRevision mod) {
-            out.put(MOD_REVISION).putLong(mod.expected());
-        } else {
-            throw new AssertionError("no format for " + precondition);
+        switch (precondition) {
+            case Precondition.None _ -> out.put(NONE);
+            case Precondition.Absent _ -> out.put(ABSENT);
+            case Precondition.Present _ -> out.put(PRESENT);
+            case Precondition.ModRevision(long expected) ->
+                out.put(MOD_REVISION).putLong(expected);
         }
     }
 

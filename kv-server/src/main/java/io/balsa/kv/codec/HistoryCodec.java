@@ -36,54 +36,18 @@ final class HistoryCodec {
     /** Returns {@code head} followed by the command's body, positioned at the end. */
     static ByteBuffer write(byte[] head, HistoryCommand command) {
         ByteBuffer out = ByteBuffer.allocate(head.length + 1 + 2 * Long.BYTES).put(head);
-        return command.accept(new Writer(out));
-    }
-
-    private record Writer(ByteBuffer out) implements HistoryCommand.HistoryHandler<ByteBuffer> {
-        @Override
-        public ByteBuffer onEnable(HistoryCommand.Enable enable) {
-            return out.put(ENABLE).putLong(enable.bytesMax()).putLong(enable.ageMillisMax());
-        }
-
-        @Override
-        public ByteBuffer onEnableForEtcd(HistoryCommand.EnableForEtcd enable) {
-            return out.put(ENABLE_FOR_ETCD);
-        }
-
-        @Override
-        public ByteBuffer onAdvanceForEtcd(HistoryCommand.AdvanceForEtcd advance) {
-            return out.put(ADVANCE_FOR_ETCD);
-        }
-
-        @Override
-        public ByteBuffer onAdvance(HistoryCommand.Advance advance) {
-            return out.put(ADVANCE).putLong(advance.revision());
-        }
-
-        @Override
-        public ByteBuffer onFreeze(HistoryCommand.Freeze freeze) {
-            return out.put(FREEZE);
-        }
-
-        @Override
-        public ByteBuffer onStamp(HistoryCommand.Stamp stamp) {
-            return out.put(STAMP).putLong(stamp.timeMillis());
-        }
-
-        @Override
-        public ByteBuffer onDisable(HistoryCommand.Disable disable) {
-            return out.put(DISABLE);
-        }
-
-        @Override
-        public ByteBuffer onCompact(HistoryCommand.Compact compact) {
-            return out.put(COMPACT).putLong(compact.revision());
-        }
-
-        @Override
-        public ByteBuffer onTrim(HistoryCommand.Trim trim) {
-            return out.put(TRIM).putInt(trim.elapsedMillis());
-        }
+        return switch (command) {
+            case HistoryCommand.Enable(long bytesMax, long ageMillisMax) ->
+                out.put(ENABLE).putLong(bytesMax).putLong(ageMillisMax);
+            case HistoryCommand.EnableForEtcd _ -> out.put(ENABLE_FOR_ETCD);
+            case HistoryCommand.AdvanceForEtcd _ -> out.put(ADVANCE_FOR_ETCD);
+            case HistoryCommand.Advance(long revision) -> out.put(ADVANCE).putLong(revision);
+            case HistoryCommand.Freeze _ -> out.put(FREEZE);
+            case HistoryCommand.Stamp(long timeMillis) -> out.put(STAMP).putLong(timeMillis);
+            case HistoryCommand.Disable _ -> out.put(DISABLE);
+            case HistoryCommand.Compact(long revision) -> out.put(COMPACT).putLong(revision);
+            case HistoryCommand.Trim(int elapsedMillis) -> out.put(TRIM).putInt(elapsedMillis);
+        };
     }
 
     /** Decodes a command whose {@code kind} byte has already been read from {@code in}. */

@@ -24,7 +24,7 @@ import java.util.List;
  *   kind:1 = 50  KeepAliveAll  count:2 | lease:8 for each
  * </pre>
  */
-final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
+final class LeaseCodec {
     private static final byte GRANT = 11;
     private static final byte KEEP_ALIVE = 12;
     private static final byte REVOKE = 13;
@@ -47,26 +47,24 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
         return ByteBuffer.allocate(head.length + 1 + bytes).put(head).put(kind);
     }
 
-    @Override
-    public ByteBuffer onGrant(LeaseCommand.Grant grant) {
-        return begin(GRANT, 8).putLong(grant.ttlMillis());
-    }
-
-    @Override
-    public ByteBuffer onGrantEtcd(LeaseCommand.GrantEtcd grant) {
-        return begin(GRANT_ETCD, 16).putLong(grant.id()).putLong(grant.ttlMillis());
-    }
-
-    @Override
-    public ByteBuffer onKeepAlive(LeaseCommand.KeepAlive keepAlive) {
-        return begin(keepAlive.kind() == LeaseKind.ETCD ? KEEP_ALIVE_ETCD : KEEP_ALIVE, 16)
-                .putLong(keepAlive.lease())
-                .putLong(keepAlive.waitMillis());
-    }
-
-    @Override
-    public ByteBuffer onKeepAliveAll(LeaseCommand.KeepAliveAll keepAlive) {
-        return writeNumbers(keepAlive.leases(), begin(KEEP_ALIVE_ALL, numbersBytes(keepAlive.leases())));
+    /** Returns the head followed by the command's body, positioned at the end. */
+    ByteBuffer write(LeaseCommand command) {
+        return switch (command) {
+            case LeaseCommand.Grant(long ttlMillis) -> begin(GRANT, 8).putLong(ttlMillis);
+            case LeaseCommand.GrantEtcd(long id, long ttlMillis) ->
+                begin(GRANT_ETCD, 16).putLong(id).putLong(ttlMillis);
+            case LeaseCommand.KeepAlive(long lease, long waitMillis, LeaseKind kind) ->
+                begin(kind == LeaseKind.ETCD ? KEEP_ALIVE_ETCD : KEEP_ALIVE, 16)
+                        .putLong(lease)
+                        .putLong(waitMillis);
+            case LeaseCommand.KeepAliveAll(List<Long> leases) ->
+                writeNumbers(leases, begin(KEEP_ALIVE_ALL, numbersBytes(leases)));
+            case LeaseCommand.Revoke(long lease, LeaseKind kind) ->
+                begin(kind == LeaseKind.ETCD ? REVOKE_ETCD : REVOKE, 8).putLong(lease);
+            case LeaseCommand.Acquire acquire -> acquire(acquire);
+            case LeaseCommand.StepDown stepDown -> stepDown(stepDown);
+            case LeaseCommand.Elapsed(int millis) -> begin(ELAPSED, 4).putInt(millis);
+        };
     }
 
     static int numbersBytes(List<Long> numbers) {
@@ -88,13 +86,7 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
         return numbers;
     }
 
-    @Override
-    public ByteBuffer onRevoke(LeaseCommand.Revoke revoke) {
-        return begin(revoke.kind() == LeaseKind.ETCD ? REVOKE_ETCD : REVOKE, 8).putLong(revoke.lease());
-    }
-
-    @Override
-    public ByteBuffer onAcquire(LeaseCommand.Acquire acquire) {
+    private ByteBuffer acquire(LeaseCommand.Acquire acquire) {
         byte[] name = acquire.name().sharedBytes();
         ByteBuffer value = acquire.value();
         return begin(ACQUIRE, 2 + name.length + 20 + value.remaining())
@@ -106,18 +98,12 @@ final class LeaseCodec implements LeaseCommand.LeaseHandler<ByteBuffer> {
                 .put(value.duplicate());
     }
 
-    @Override
-    public ByteBuffer onStepDown(LeaseCommand.StepDown stepDown) {
+    private ByteBuffer stepDown(LeaseCommand.StepDown stepDown) {
         byte[] name = stepDown.name().sharedBytes();
         return begin(STEP_DOWN, 2 + name.length + 8)
                 .putShort((short) name.length)
                 .put(name)
                 .putLong(stepDown.fence());
-    }
-
-    @Override
-    public ByteBuffer onElapsed(LeaseCommand.Elapsed elapsed) {
-        return begin(ELAPSED, 4).putInt(elapsed.millis());
     }
 
     /** Decodes a command whose {@code kind} byte has already been read from {@code in}. */

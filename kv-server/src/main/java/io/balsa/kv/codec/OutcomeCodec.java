@@ -22,12 +22,22 @@ import org.jspecify.annotations.Nullable;
  *              kind 7  Transacted            succeeded:1 | results (TxnCodec)
  *              kind 8  NotANumber            overflows:1 | key, to the end
  *              kind 9  AnswerTooLarge        bytesMax:4
- *              kind 10 to 16, 20, 23 to 25   leases and locks (LeaseOutcomeCodec)
+ *              kind 10 Granted               lease:8 | ttlMillis:8
+ *              kind 11 Waiting               lease:8 | ttlMillis:8
+ *              kind 12 Ended                 leases:8 | keys:8
+ *              kind 13 LeaseNotFound         lease:8
+ *              kind 14 LeasesFull            max:8 | isKeyLimit:1
+ *              kind 15 LockHeld              fence:8 | value, to the end
+ *              kind 16 FenceLost             holder:8
  *              kind 17 HistoryChanged        enabled:1 | the seven numbers of HistoryStatus, 8 each
  *              kind 18 FutureRevision
  *              kind 19 Compacted             oldest:8
+ *              kind 20 LeaseExists           lease:8
  *              kind 21 Forgotten
  *              kind 22 Denied                (of an authenticated caller)
+ *              kind 23 SteppingDown          lease:8
+ *              kind 24 NoWaiter              fence:8
+ *              kind 25 Renewed               count:2 | ttlMillis:8 for each
  *
  *   previous   0:1, or
  *              1:1 | version:8 | createRevision:8 | modRevision:8 | keyLength:2 | key | value, to the end, or
@@ -46,11 +56,22 @@ public final class OutcomeCodec {
     private static final byte TRANSACTED = 7;
     private static final byte NOT_A_NUMBER = 8;
     private static final byte ANSWER_TOO_LARGE = 9;
+    private static final byte GRANTED = 10;
+    private static final byte WAITING = 11;
+    private static final byte ENDED = 12;
+    private static final byte LEASE_NOT_FOUND = 13;
+    private static final byte LEASES_FULL = 14;
+    private static final byte LOCK_HELD = 15;
+    private static final byte FENCE_LOST = 16;
     private static final byte HISTORY_CHANGED = 17;
     private static final byte FUTURE_REVISION = 18;
     private static final byte COMPACTED = 19;
+    private static final byte LEASE_EXISTS = 20;
     private static final byte FORGOTTEN = 21;
     private static final byte FORBIDDEN = 22;
+    private static final byte STEPPING_DOWN = 23;
+    private static final byte NO_WAITER = 24;
+    private static final byte RENEWED = 25;
 
     private static final int HEADER_BYTES = 10;
 
@@ -63,73 +84,107 @@ public final class OutcomeCodec {
     }
 
     public static int bytes(Outcome outcome) {
-        if (outcome instanceof Outcome.Written written) {
-            return HEADER_BYTES + 16 + previousBytes(written.previous());
-        }
-        if (outcome instanceof Outcome.Deleted deleted) {
-            return HEADER_BYTES + 8 + previousBytes(deleted.previous());
-        }
-        if (outcome instanceof Outcome.Invalid invalid) {
-            return HEADER_BYTES + invalid.reason().getBytes(StandardCharsets.UTF_8).length;
-        }
-        if (outcome instanceof Outcome.PreconditionFailed || outcome instanceof Outcome.Compacted) {
-            return HEADER_BYTES + 8;
-        }
-        if (outcome instanceof Outcome.Transacted transacted) {
-            return HEADER_BYTES + 1 + TxnCodec.resultBytes(transacted.results());
-        }
-        if (outcome instanceof Outcome.NotANumber notANumber) {
-            return HEADER_BYTES + 1 + notANumber.key().length();
-        }
-        if (outcome instanceof Outcome.RangeTooLarge || outcome instanceof Outcome.AnswerTooLarge) {
-            return HEADER_BYTES + 4;
-        }
-        if (outcome instanceof Outcome.HistoryChanged) {
-            return HEADER_BYTES + 1 + 7 * Long.BYTES;
-        }
-        return HEADER_BYTES + LeaseOutcomeCodec.bytes(outcome);
+        return HEADER_BYTES
+                + switch (outcome) {
+                    case Outcome.Written written -> 16 + previousBytes(written.previous());
+                    case Outcome.Deleted deleted -> 8 + previousBytes(deleted.previous());
+                    case Outcome.Transacted transacted -> 1 + TxnCodec.resultBytes(transacted.results());
+                    case Outcome.NotANumber notANumber -> 1 + notANumber.key().length();
+                    case Outcome.Invalid invalid -> invalid.reason().getBytes(StandardCharsets.UTF_8).length;
+                    case Outcome.HistoryChanged _ -> 1 + 7 * Long.BYTES;
+                    case Outcome.LockHeld held -> 8 + held.value().remaining();
+                    case Outcome.Renewed renewed -> LeaseCodec.numbersBytes(renewed.ttlMillis());
+                    case Outcome.Granted _, Outcome.Waiting _, Outcome.Ended _ -> 16;
+                    case Outcome.LeasesFull _ -> 9;
+                    case Outcome.PreconditionFailed _,
+                            Outcome.Compacted _,
+                            Outcome.LeaseNotFound _,
+                            Outcome.LeaseExists _,
+                            Outcome.SteppingDown _,
+                            Outcome.NoWaiter _,
+                            Outcome.FenceLost _ -> 8;
+                    case Outcome.RangeTooLarge _, Outcome.AnswerTooLarge _ -> 4;
+                    case Outcome.IdempotencyKeyReused _,
+                            Outcome.FutureRevision _,
+                            Outcome.Forgotten _,
+                            Outcome.Denied _,
+                            Outcome.AccessChanged _,
+                            Outcome.MembershipRecorded _ -> 0;
+                };
     }
 
     /** Writes an outcome to {@code out}, which must have at least {@link #bytes} bytes remaining. */
     public static void encode(Outcome outcome, ByteBuffer out) {
-        out.put(VERSION);
-        if (outcome instanceof Outcome.Written written) {
-            out.put(WRITTEN).putLong(written.revision()).putLong(written.version());
-            out.putLong(written.createRevision());
-            writePrevious(written.previous(), out);
-        } else if (outcome instanceof Outcome.Deleted deleted) {
-            out.put(DELETED).putLong(deleted.revision()).putLong(deleted.deleted());
-            writePrevious(deleted.previous(), out);
-        } else if (outcome instanceof Outcome.PreconditionFailed failed) {
-            out.put(PRECONDITION_FAILED).putLong(failed.revision()).putLong(failed.modRevision());
-        } else if (outcome instanceof Outcome.RangeTooLarge tooLarge) {
-            out.put(RANGE_TOO_LARGE).putLong(tooLarge.revision()).putInt(tooLarge.keysMax());
-        } else if (outcome instanceof Outcome.IdempotencyKeyReused reused) {
-            out.put(IDEMPOTENCY_KEY_REUSED).putLong(reused.revision());
-        } else if (outcome instanceof Outcome.Transacted transacted) {
-            out.put(TRANSACTED).putLong(transacted.revision()).put((byte) (transacted.succeeded() ? 1 : 0));
-            TxnCodec.writeResults(transacted.results(), out);
-        } else if (outcome instanceof Outcome.NotANumber notANumber) {
-            out.put(NOT_A_NUMBER).putLong(notANumber.revision()).put((byte) (notANumber.overflows() ? 1 : 0));
-            out.put(notANumber.key().sharedBytes());
-        } else if (outcome instanceof Outcome.AnswerTooLarge tooLarge) {
-            out.put(ANSWER_TOO_LARGE).putLong(tooLarge.revision()).putInt(tooLarge.bytesMax());
-        } else if (outcome instanceof Outcome.Invalid invalid) {
-            out.put(INVALID).putLong(invalid.revision());
-            out.put(invalid.reason().getBytes(StandardCharsets.UTF_8));
-        } else if (outcome instanceof Outcome.HistoryChanged changed) {
-            HistoryCodec.writeStatus(changed.status(), out.put(HISTORY_CHANGED).putLong(changed.revision()));
-        } else if (outcome instanceof Outcome.FutureRevision future) {
-            out.put(FUTURE_REVISION).putLong(future.revision());
-        } else if (outcome instanceof Outcome.Compacted compacted) {
-            out.put(COMPACTED).putLong(compacted.revision()).putLong(compacted.oldest());
-        } else if (outcome instanceof Outcome.Forgotten) {
-            out.put(FORGOTTEN).putLong(outcome.revision());
-        } else if (outcome instanceof Outcome.Denied denied && denied.authenticated()) {
-            out.put(FORBIDDEN).putLong(outcome.revision());
-        } else {
-            LeaseOutcomeCodec.encode(outcome, out);
+        out.put(VERSION).put(kind(outcome)).putLong(outcome.revision());
+        switch (outcome) {
+            case Outcome.Written written ->
+                writePrevious(written.previous(), out.putLong(written.version()).putLong(written.createRevision()));
+            case Outcome.Deleted deleted -> writePrevious(deleted.previous(), out.putLong(deleted.deleted()));
+            case Outcome.PreconditionFailed failed -> out.putLong(failed.modRevision());
+            case Outcome.RangeTooLarge tooLarge -> out.putInt(tooLarge.keysMax());
+            case Outcome.Invalid invalid -> out.put(invalid.reason().getBytes(StandardCharsets.UTF_8));
+            case Outcome.Transacted transacted ->
+                TxnCodec.writeResults(transacted.results(), out.put(flag(transacted.succeeded())));
+            case Outcome.NotANumber number ->
+                out.put(flag(number.overflows())).put(number.key().sharedBytes());
+            case Outcome.AnswerTooLarge tooLarge -> out.putInt(tooLarge.bytesMax());
+            case Outcome.Granted granted -> out.putLong(granted.lease()).putLong(granted.ttlMillis());
+            case Outcome.Waiting waiting -> out.putLong(waiting.lease()).putLong(waiting.ttlMillis());
+            case Outcome.Ended ended -> out.putLong(ended.leases()).putLong(ended.keys());
+            case Outcome.LeaseNotFound notFound -> out.putLong(notFound.lease());
+            case Outcome.LeasesFull full -> out.putLong(full.max()).put(flag(full.isKeyLimit()));
+            case Outcome.LockHeld held ->
+                out.putLong(held.fence()).put(held.value().duplicate());
+            case Outcome.FenceLost lost -> out.putLong(lost.holder());
+            case Outcome.HistoryChanged changed -> HistoryCodec.writeStatus(changed.status(), out);
+            case Outcome.Compacted compacted -> out.putLong(compacted.oldest());
+            case Outcome.LeaseExists exists -> out.putLong(exists.lease());
+            case Outcome.SteppingDown asked -> out.putLong(asked.lease());
+            case Outcome.NoWaiter alone -> out.putLong(alone.fence());
+            case Outcome.Renewed renewed -> LeaseCodec.writeNumbers(renewed.ttlMillis(), out);
+            case Outcome.IdempotencyKeyReused _,
+                    Outcome.FutureRevision _,
+                    Outcome.Forgotten _,
+                    Outcome.Denied _,
+                    Outcome.AccessChanged _,
+                    Outcome.MembershipRecorded _ -> {}
         }
+    }
+
+    private static byte kind(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Written _ -> WRITTEN;
+            case Outcome.Deleted _ -> DELETED;
+            case Outcome.PreconditionFailed _ -> PRECONDITION_FAILED;
+            case Outcome.RangeTooLarge _ -> RANGE_TOO_LARGE;
+            case Outcome.IdempotencyKeyReused _ -> IDEMPOTENCY_KEY_REUSED;
+            case Outcome.Invalid _ -> INVALID;
+            case Outcome.Transacted _ -> TRANSACTED;
+            case Outcome.NotANumber _ -> NOT_A_NUMBER;
+            case Outcome.AnswerTooLarge _ -> ANSWER_TOO_LARGE;
+            case Outcome.Granted _ -> GRANTED;
+            case Outcome.Waiting _ -> WAITING;
+            case Outcome.Ended _ -> ENDED;
+            case Outcome.LeaseNotFound _ -> LEASE_NOT_FOUND;
+            case Outcome.LeasesFull _ -> LEASES_FULL;
+            case Outcome.LockHeld _ -> LOCK_HELD;
+            case Outcome.FenceLost _ -> FENCE_LOST;
+            case Outcome.HistoryChanged _ -> HISTORY_CHANGED;
+            case Outcome.FutureRevision _ -> FUTURE_REVISION;
+            case Outcome.Compacted _ -> COMPACTED;
+            case Outcome.LeaseExists _ -> LEASE_EXISTS;
+            case Outcome.Forgotten _ -> FORGOTTEN;
+            case Outcome.SteppingDown _ -> STEPPING_DOWN;
+            case Outcome.NoWaiter _ -> NO_WAITER;
+            case Outcome.Renewed _ -> RENEWED;
+            case Outcome.Denied denied when denied.authenticated() -> FORBIDDEN;
+            case Outcome.Denied _, Outcome.AccessChanged _, Outcome.MembershipRecorded _ ->
+                throw new AssertionError("no format for " + outcome);
+        };
+    }
+
+    private static byte flag(boolean value) {
+        return (byte) (value ? 1 : 0);
     }
 
     /**
@@ -171,7 +226,22 @@ public final class OutcomeCodec {
             case COMPACTED -> new Outcome.Compacted(revision, in.getLong());
             case FORGOTTEN -> new Outcome.Forgotten(revision);
             case FORBIDDEN -> new Outcome.Denied(revision, true);
-            default -> LeaseOutcomeCodec.decode(kind, revision, in);
+            case GRANTED -> new Outcome.Granted(revision, in.getLong(), in.getLong());
+            case WAITING -> new Outcome.Waiting(revision, in.getLong(), in.getLong());
+            case ENDED -> new Outcome.Ended(revision, in.getLong(), in.getLong());
+            case LEASE_NOT_FOUND -> new Outcome.LeaseNotFound(revision, in.getLong());
+            case LEASES_FULL -> new Outcome.LeasesFull(revision, (int) in.getLong(), in.get() == 1);
+            case LOCK_HELD -> {
+                long fence = in.getLong();
+                yield new Outcome.LockHeld(
+                        revision, fence, ByteBuffer.wrap(readRemaining(in)).asReadOnlyBuffer());
+            }
+            case FENCE_LOST -> new Outcome.FenceLost(revision, in.getLong());
+            case LEASE_EXISTS -> new Outcome.LeaseExists(revision, in.getLong());
+            case STEPPING_DOWN -> new Outcome.SteppingDown(revision, in.getLong());
+            case NO_WAITER -> new Outcome.NoWaiter(revision, in.getLong());
+            case RENEWED -> new Outcome.Renewed(revision, LeaseCodec.readNumbers(in));
+            default -> throw new AssertionError("unknown stored outcome type " + kind);
         };
     }
 

@@ -137,34 +137,39 @@ final class RangeCodec {
         };
     }
 
-    static long bytes(TxnOperation operation) {
-        if (operation instanceof TxnOperation.Update update) {
-            ByteBuffer value = update.value();
-            return HEAD_BYTES
-                    + 5L
-                    + update.key().length()
-                    + (value == null ? 0 : 4L + value.remaining())
-                    + (update.lease() == null ? 0 : 8);
-        }
-        if (operation instanceof TxnOperation.DeleteRange delete) {
-            return HEAD_BYTES + CommandCodec.rangeBytes(delete.range()) + 1;
-        }
-        if (operation instanceof TxnOperation.GetRange get) {
-            return HEAD_BYTES + CommandCodec.rangeBytes(get.read().range()) + 3 + 6 * Long.BYTES;
-        }
-        if (operation instanceof TxnOperation.Append append) {
-            return HEAD_BYTES
-                    + 23L
-                    + append.append().prefix().length()
-                    + append.append().value().remaining();
-        }
-        if (operation instanceof TxnOperation.Unlock unlock) {
-            return HEAD_BYTES + 10L + unlock.name().length();
-        }
-        return HEAD_BYTES + TxnCodec.bytes(((TxnOperation.Nested) operation).txn());
+    static long bytes(TxnOperation.Update update) {
+        ByteBuffer value = update.value();
+        return HEAD_BYTES
+                + 5L
+                + update.key().length()
+                + (value == null ? 0 : 4L + value.remaining())
+                + (update.lease() == null ? 0 : 8);
     }
 
-    static ByteBuffer write(TxnOperation.Update update, ByteBuffer out) {
+    static long bytes(TxnOperation.Append append) {
+        return HEAD_BYTES
+                + 23L
+                + append.append().prefix().length()
+                + append.append().value().remaining();
+    }
+
+    static long bytes(TxnOperation.Unlock unlock) {
+        return HEAD_BYTES + 10L + unlock.name().length();
+    }
+
+    static long bytes(TxnOperation.DeleteRange delete) {
+        return HEAD_BYTES + CommandCodec.rangeBytes(delete.range()) + 1;
+    }
+
+    static long bytes(RangeRead read) {
+        return HEAD_BYTES + CommandCodec.rangeBytes(read.range()) + 3 + 6 * Long.BYTES;
+    }
+
+    static long bytes(TxnOperation.Nested nested) {
+        return HEAD_BYTES + TxnCodec.bytes(nested.txn());
+    }
+
+    static void write(TxnOperation.Update update, ByteBuffer out) {
         TxnCodec.writeKey(update.key(), begin(UPDATE, out));
         ByteBuffer value = update.value();
         out.put(flag(update.returnPrevious())).put(flag(value != null));
@@ -173,36 +178,37 @@ final class RangeCodec {
         }
         Long lease = update.lease();
         out.put(flag(lease != null));
-        return lease == null ? out : out.putLong(lease);
+        if (lease != null) {
+            out.putLong(lease);
+        }
     }
 
-    static ByteBuffer write(TxnOperation.Append append, ByteBuffer out) {
+    static void write(TxnOperation.Append append, ByteBuffer out) {
         TxnCodec.writeKey(append.append().prefix(), begin(APPEND, out));
         TxnCodec.writeValue(append.append().value(), out);
-        return out.putLong(append.lease()).putLong(append.ttlMillis()).put(flag(append.isGranted()));
+        out.putLong(append.lease()).putLong(append.ttlMillis()).put(flag(append.isGranted()));
     }
 
-    static ByteBuffer write(TxnOperation.Unlock unlock, ByteBuffer out) {
+    static void write(TxnOperation.Unlock unlock, ByteBuffer out) {
         TxnCodec.writeKey(unlock.name(), begin(UNLOCK, out));
-        return out.putLong(unlock.fence());
+        out.putLong(unlock.fence());
     }
 
-    static ByteBuffer write(TxnOperation.DeleteRange delete, ByteBuffer out) {
+    static void write(TxnOperation.DeleteRange delete, ByteBuffer out) {
         CommandCodec.writeRange(delete.range(), begin(DELETE_RANGE, out));
-        return out.put(flag(delete.returnPrevious()));
+        out.put(flag(delete.returnPrevious()));
     }
 
-    static ByteBuffer write(RangeRead read, ByteBuffer out) {
+    static void write(RangeRead read, ByteBuffer out) {
         CommandCodec.writeRange(read.range(), begin(GET_RANGE, out));
         out.putLong(read.revision()).putLong(read.limit());
         out.put(ordinal(read.content())).put(ordinal(read.order())).put(flag(read.descending()));
         out.putLong(read.modified().min()).putLong(read.modified().max());
-        return out.putLong(read.created().min()).putLong(read.created().max());
+        out.putLong(read.created().min()).putLong(read.created().max());
     }
 
-    static ByteBuffer write(TxnOperation.Nested nested, ByteBuffer out) {
+    static void write(TxnOperation.Nested nested, ByteBuffer out) {
         TxnCodec.write(nested.txn(), begin(NESTED, out));
-        return out;
     }
 
     /** Decodes an operation of a transaction that is nested {@code depth} levels deep. */

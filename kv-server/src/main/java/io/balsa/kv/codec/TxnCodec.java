@@ -64,33 +64,45 @@ final class TxnCodec {
     static long bytes(Command.Txn txn) {
         long bytes = 3;
         for (TxnCondition condition : txn.conditions()) {
-            if (!(condition instanceof TxnCondition.SingleKey singleKey)) {
-                bytes += RangeCodec.bytes(condition);
-                continue;
-            }
-            bytes += 2 + singleKey.key().length() + 1;
-            bytes += condition instanceof TxnCondition.FieldIs
-                    ? 8
-                    : condition instanceof TxnCondition.ValueIs value
-                            ? 4 + value.expected().remaining()
-                            : 1;
+            bytes += condition instanceof TxnCondition.SingleKey singleKey
+                    ? conditionBytes(singleKey)
+                    : RangeCodec.bytes(condition);
         }
         return bytes + operationBytes(txn.then()) + operationBytes(txn.otherwise());
+    }
+
+    private static long conditionBytes(TxnCondition.SingleKey condition) {
+        return headBytes(condition.key())
+                + switch (condition) {
+                    case TxnCondition.FieldIs _ -> 8;
+                    case TxnCondition.ValueIs value -> 4 + value.expected().remaining();
+                    case TxnCondition.Exists _ -> 1;
+                };
     }
 
     private static long operationBytes(List<TxnOperation> operations) {
         long bytes = 0;
         for (TxnOperation operation : operations) {
-            if (!(operation instanceof TxnOperation.SingleKey singleKey) || operation instanceof TxnOperation.Update) {
-                bytes += RangeCodec.bytes(operation);
-                continue;
-            }
-            bytes += 2 + singleKey.key().length() + 1;
-            bytes += operation instanceof TxnOperation.Put put
-                    ? (put.lease() == 0 ? 4 : 12) + put.value().remaining()
-                    : operation instanceof TxnOperation.Increment ? 8 : 0;
+            bytes += switch (operation) {
+                case TxnOperation.Put(Key key, ByteBuffer value, long lease) ->
+                    headBytes(key) + (lease == 0 ? 4 : 12) + value.remaining();
+                case TxnOperation.Delete(Key key) -> headBytes(key);
+                case TxnOperation.Get(Key key) -> headBytes(key);
+                case TxnOperation.Increment increment -> headBytes(increment.key()) + 8;
+                case TxnOperation.Update update -> RangeCodec.bytes(update);
+                case TxnOperation.Append append -> RangeCodec.bytes(append);
+                case TxnOperation.Unlock unlock -> RangeCodec.bytes(unlock);
+                case TxnOperation.GetRange get -> RangeCodec.bytes(get.read());
+                case TxnOperation.DeleteRange delete -> RangeCodec.bytes(delete);
+                case TxnOperation.Nested nested -> RangeCodec.bytes(nested);
+            };
         }
         return bytes;
+    }
+
+    /** Returns the size of the key and the kind, with which a condition or an operation begins. */
+    private static long headBytes(Key key) {
+        return 2L + key.length() + 1;
     }
 
     static void write(Command.Txn txn, ByteBuffer out) {
@@ -101,12 +113,11 @@ final class TxnCodec {
                 continue;
             }
             writeKey(singleKey.key(), out);
-            if (condition instanceof TxnCondition.FieldIs number) {
-                out.put(kind(number.field())).putLong(number.expected());
-            } else if (condition instanceof TxnCondition.ValueIs value) {
-                writeValue(value.expected(), out.put(VALUE));
-            } else if (condition instanceof TxnCondition.Exists exists) {
-                out.put(EXISTS).put((byte) (exists.expected() ? 1 : 0));
+            switch (singleKey) {
+                case TxnCondition.FieldIs number ->
+                    out.put(kind(number.field())).putLong(number.expected());
+                case TxnCondition.ValueIs value -> writeValue(value.expected(), out.put(VALUE));
+                case TxnCondition.Exists exists -> out.put(EXISTS).put((byte) (exists.expected() ? 1 : 0));
             }
         }
         write(txn.then(), out);
@@ -122,68 +133,32 @@ final class TxnCodec {
     }
 
     private static void write(List<TxnOperation> operations, ByteBuffer out) {
-        Encoder encoder = new Encoder(out.put((byte) operations.size()));
+        out.put((byte) operations.size());
         for (TxnOperation operation : operations) {
-            operation.accept(encoder);
+            switch (operation) {
+                case TxnOperation.Put(Key key, ByteBuffer value, long lease) ->
+                    writeValue(
+                            value,
+                            lease == 0
+                                    ? begin(key, PUT, out)
+                                    : begin(key, PUT_WITH_LEASE, out).putLong(lease));
+                case TxnOperation.Delete(Key key) -> begin(key, DELETE, out);
+                case TxnOperation.Get(Key key) -> begin(key, GET, out);
+                case TxnOperation.Increment(Key key, long by) ->
+                    begin(key, INCREMENT, out).putLong(by);
+                case TxnOperation.Update update -> RangeCodec.write(update, out);
+                case TxnOperation.Append append -> RangeCodec.write(append, out);
+                case TxnOperation.Unlock unlock -> RangeCodec.write(unlock, out);
+                case TxnOperation.GetRange get -> RangeCodec.write(get.read(), out);
+                case TxnOperation.DeleteRange delete -> RangeCodec.write(delete, out);
+                case TxnOperation.Nested nested -> RangeCodec.write(nested, out);
+            }
         }
     }
 
-    private record Encoder(ByteBuffer out) implements TxnOperation.Handler<ByteBuffer> {
-        @Override
-        public ByteBuffer onPut(TxnOperation.Put put) {
-            writeKey(put.key(), out);
-            ByteBuffer kind =
-                    put.lease() == 0 ? out.put(PUT) : out.put(PUT_WITH_LEASE).putLong(put.lease());
-            return writeValue(put.value(), kind);
-        }
-
-        @Override
-        public ByteBuffer onDelete(TxnOperation.Delete delete) {
-            writeKey(delete.key(), out);
-            return out.put(DELETE);
-        }
-
-        @Override
-        public ByteBuffer onGet(TxnOperation.Get get) {
-            writeKey(get.key(), out);
-            return out.put(GET);
-        }
-
-        @Override
-        public ByteBuffer onIncrement(TxnOperation.Increment increment) {
-            writeKey(increment.key(), out);
-            return out.put(INCREMENT).putLong(increment.by());
-        }
-
-        @Override
-        public ByteBuffer onUpdate(TxnOperation.Update update) {
-            return RangeCodec.write(update, out);
-        }
-
-        @Override
-        public ByteBuffer onAppend(TxnOperation.Append append) {
-            return RangeCodec.write(append, out);
-        }
-
-        @Override
-        public ByteBuffer onUnlock(TxnOperation.Unlock unlock) {
-            return RangeCodec.write(unlock, out);
-        }
-
-        @Override
-        public ByteBuffer onGetRange(TxnOperation.GetRange get) {
-            return RangeCodec.write(get.read(), out);
-        }
-
-        @Override
-        public ByteBuffer onDeleteRange(TxnOperation.DeleteRange delete) {
-            return RangeCodec.write(delete, out);
-        }
-
-        @Override
-        public ByteBuffer onNested(TxnOperation.Nested nested) {
-            return RangeCodec.write(nested, out);
-        }
+    private static ByteBuffer begin(Key key, byte kind, ByteBuffer out) {
+        writeKey(key, out);
+        return out.put(kind);
     }
 
     /** Decodes a transaction; {@code depth} is 1 for the outermost one. */
@@ -252,18 +227,16 @@ final class TxnCodec {
     static int resultBytes(List<TxnResult> results) {
         int bytes = 1;
         for (TxnResult result : results) {
-            if (result instanceof TxnResult.Found found) {
-                bytes += 1 + foundBytes(found.keyValue());
-            } else if (result instanceof TxnResult.Updated updated) {
-                bytes += 1 + foundBytes(updated.previous());
-            } else if (result instanceof TxnResult.Range range) {
-                bytes += 14
-                        + range.items().stream().mapToInt(TxnCodec::foundBytes).sum();
-            } else if (result instanceof TxnResult.Nested nested) {
-                bytes += 2 + resultBytes(nested.results());
-            } else {
-                bytes += result instanceof TxnResult.Written ? 17 : result instanceof TxnResult.Deleted ? 9 : 25;
-            }
+            bytes += switch (result) {
+                case TxnResult.Written _ -> 17;
+                case TxnResult.Deleted _ -> 9;
+                case TxnResult.Found found -> 1 + foundBytes(found.keyValue());
+                case TxnResult.Incremented _ -> 25;
+                case TxnResult.Updated updated -> 1 + foundBytes(updated.previous());
+                case TxnResult.Range range ->
+                    14 + range.items().stream().mapToInt(TxnCodec::foundBytes).sum();
+                case TxnResult.Nested nested -> 2 + resultBytes(nested.results());
+            };
         }
         return bytes;
     }
@@ -281,23 +254,23 @@ final class TxnCodec {
     static void writeResults(List<TxnResult> results, ByteBuffer out) {
         out.put((byte) results.size());
         for (TxnResult result : results) {
-            if (result instanceof TxnResult.Written written) {
-                out.put(PUT).putLong(written.version()).putLong(written.createRevision());
-            } else if (result instanceof TxnResult.Deleted deleted) {
-                out.put(DELETE).putLong(deleted.deleted());
-            } else if (result instanceof TxnResult.Found found) {
-                writeFound(found.keyValue(), out.put(GET));
-            } else if (result instanceof TxnResult.Incremented incremented) {
-                out.put(INCREMENT).putLong(incremented.value());
-                out.putLong(incremented.version()).putLong(incremented.createRevision());
-            } else if (result instanceof TxnResult.Updated updated) {
-                writeFound(updated.previous(), out.put(UPDATED));
-            } else if (result instanceof TxnResult.Range range) {
-                out.put(RANGE).putLong(range.count()).put((byte) (range.more() ? 1 : 0));
-                out.putInt(range.items().size());
-                range.items().forEach(item -> writeFound(item, out));
-            } else if (result instanceof TxnResult.Nested nested) {
-                writeResults(nested.results(), out.put(NESTED).put((byte) (nested.succeeded() ? 1 : 0)));
+            switch (result) {
+                case TxnResult.Written written ->
+                    out.put(PUT).putLong(written.version()).putLong(written.createRevision());
+                case TxnResult.Deleted deleted -> out.put(DELETE).putLong(deleted.deleted());
+                case TxnResult.Found found -> writeFound(found.keyValue(), out.put(GET));
+                case TxnResult.Incremented incremented -> {
+                    out.put(INCREMENT).putLong(incremented.value());
+                    out.putLong(incremented.version()).putLong(incremented.createRevision());
+                }
+                case TxnResult.Updated updated -> writeFound(updated.previous(), out.put(UPDATED));
+                case TxnResult.Range range -> {
+                    out.put(RANGE).putLong(range.count()).put((byte) (range.more() ? 1 : 0));
+                    out.putInt(range.items().size());
+                    range.items().forEach(item -> writeFound(item, out));
+                }
+                case TxnResult.Nested nested ->
+                    writeResults(nested.results(), out.put(NESTED).put((byte) (nested.succeeded() ? 1 : 0)));
             }
         }
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Applies access commands. Stores users, roles and tokens in the state and caches them as an {@link Access}. Call
  * {@link #reload} first. Owned by the state machine's thread, but any thread may call {@link #current()}.
  */
-final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
+final class AccessTable {
     private final Records records;
     private final State state;
     private final Revision revision;
@@ -106,23 +106,33 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         return ascii.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private Outcome publishOutcome(Result result) {
+    Outcome apply(AccessCommand command) {
+        Result result = switch (command) {
+            case AccessCommand.SetAuthEnabled set -> setAuthEnabled(set);
+            case AccessCommand.PutRole(Role role) -> putRole(role);
+            case AccessCommand.DeleteRole(String name) -> deleteRole(name);
+            case AccessCommand.PutUser(String name, List<String> roles) -> putUser(name, roles);
+            case AccessCommand.DeleteUser(String name) ->
+                name.equals(Role.OPERATOR) ? Result.OPERATOR_STAYS : deleteUser(name);
+            case AccessCommand.PutToken put -> putToken(put);
+            case AccessCommand.DeleteToken(long id) -> deleteToken(id);
+            case AccessEdit edit -> edit(edit);
+        };
         publish();
         return new Outcome.AccessChanged(revision.last(), result);
     }
 
-    @Override
-    public Outcome onSetAuthEnabled(AccessCommand.SetAuthEnabled command) {
+    private Result setAuthEnabled(AccessCommand.SetAuthEnabled command) {
         if (command.on() == current.isAuthEnabled()) {
-            return publishOutcome(Result.NOTHING);
+            return Result.NOTHING;
         }
         if (command.on()) {
             if (command.token().kind != Credential.Kind.TOKEN) {
                 // Without a token, the operator would be locked out.
-                return publishOutcome(Result.NO_SUCH_USER);
+                return Result.NO_SUCH_USER;
             }
             if (isRevoked(command.token())) {
-                return publishOutcome(Result.REVOKED);
+                return Result.REVOKED;
             }
             enableWithOperator();
             writeToken(command.token(), new Access.Token(Role.OPERATOR, command.details()));
@@ -133,7 +143,7 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
             }
         }
         current = current.withAuthEnabled(command.on(), !command.on());
-        return publishOutcome(Result.REPLACED);
+        return Result.REPLACED;
     }
 
     private void enableWithOperator() {
@@ -154,11 +164,6 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         current = current.withAuthEnabled(true, false).withSessionEpoch(sessionEpoch);
     }
 
-    @Override
-    public Outcome onPutRole(AccessCommand.PutRole command) {
-        return publishOutcome(putRole(command.role()));
-    }
-
     private Result putRole(Role role) {
         if (role.name().equals(Role.OPERATOR)) {
             return Result.OPERATOR_STAYS;
@@ -173,26 +178,19 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         return isNew ? Result.CREATED : Result.REPLACED;
     }
 
-    @Override
-    public Outcome onDeleteRole(AccessCommand.DeleteRole command) {
-        String name = command.name();
+    private Result deleteRole(String name) {
         if (name.equals(Role.OPERATOR)) {
-            return publishOutcome(Result.OPERATOR_STAYS);
+            return Result.OPERATOR_STAYS;
         }
         if (!current.roles().containsKey(name)) {
-            return publishOutcome(Result.NOTHING);
+            return Result.NOTHING;
         }
         if (current.users().values().stream().anyMatch(roles -> roles.contains(name))) {
-            return publishOutcome(Result.IN_USE);
+            return Result.IN_USE;
         }
         records.remove(Tables.accessRecord(Tables.ROLE, bytes(name)));
         current = current.withRole(name, null);
-        return publishOutcome(Result.DELETED);
-    }
-
-    @Override
-    public Outcome onPutUser(AccessCommand.PutUser command) {
-        return publishOutcome(putUser(command.name(), command.roles()));
+        return Result.DELETED;
     }
 
     private Result putUser(String name, List<String> roles) {
@@ -222,12 +220,6 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         current = current.withUser(name, roles);
     }
 
-    @Override
-    public Outcome onDeleteUser(AccessCommand.DeleteUser command) {
-        return publishOutcome(
-                command.name().equals(Role.OPERATOR) ? Result.OPERATOR_STAYS : deleteUser(command.name()));
-    }
-
     private Result deleteUser(String name) {
         if (!current.users().containsKey(name)) {
             return Result.NOTHING;
@@ -254,27 +246,26 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         current = current.withToken(token, null);
     }
 
-    @Override
-    public Outcome onPutToken(AccessCommand.PutToken command) {
+    private Result putToken(AccessCommand.PutToken command) {
         boolean isMissing = !current.users().containsKey(command.user());
         // The operator's first token creates that user. Before command version 8, it exists while authentication is on.
         if (isMissing && !(current.isAuthEnabled() && command.user().equals(Role.OPERATOR))) {
-            return publishOutcome(Result.NO_SUCH_USER);
+            return Result.NO_SUCH_USER;
         }
         if (current.tokens().containsKey(command.token())) {
-            return publishOutcome(Result.NOTHING);
+            return Result.NOTHING;
         }
         if (isRevoked(command.token())) {
-            return publishOutcome(Result.REVOKED);
+            return Result.REVOKED;
         }
         if (tokensOf(command.user()).size() >= AccessCommand.TOKENS_PER_USER_MAX) {
-            return publishOutcome(Result.FULL);
+            return Result.FULL;
         }
         if (isMissing) {
             writeOperator();
         }
         writeToken(command.token(), new Access.Token(command.user(), command.details()));
-        return publishOutcome(Result.CREATED);
+        return Result.CREATED;
     }
 
     private void writeToken(Credential token, Access.Token stored) {
@@ -282,13 +273,12 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         current = current.withToken(token, stored);
     }
 
-    @Override
-    public Outcome onDeleteToken(AccessCommand.DeleteToken command) {
+    private Result deleteToken(long id) {
         List<Credential> named = current.tokens().keySet().stream()
-                .filter(token -> token.id() == command.id())
+                .filter(token -> token.id() == id)
                 .toList();
         named.forEach(this::revoke);
-        return publishOutcome(named.isEmpty() ? Result.NOTHING : Result.DELETED);
+        return named.isEmpty() ? Result.NOTHING : Result.DELETED;
     }
 
     /**
@@ -306,64 +296,19 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
         return records.get(Tables.revokedTokenRecord(token)) != null;
     }
 
-    @Override
-    public Outcome onEdit(AccessEdit edit) {
-        return publishOutcome(edit.accept(new Editor()));
-    }
-
-    private final class Editor implements AccessEdit.EditHandler<Result> {
-        @Override
-        public Result onAddUser(AccessEdit.AddUser add) {
-            return addUser(add);
-        }
-
-        @Override
-        public Result onSetPassword(AccessEdit.SetPassword set) {
-            return setPassword(set.user(), set.password());
-        }
-
-        @Override
-        public Result onSetUserRole(AccessEdit.SetUserRole set) {
-            return setUserRole(set);
-        }
-
-        @Override
-        public Result onAddRole(AccessEdit.AddRole add) {
-            return addRole(add.name());
-        }
-
-        @Override
-        public Result onRemoveRole(AccessEdit.RemoveRole remove) {
-            return removeRole(remove.name());
-        }
-
-        @Override
-        public Result onSetGrant(AccessEdit.SetGrant set) {
-            return setGrant(set);
-        }
-
-        @Override
-        public Result onEnableForRoot(AccessEdit.EnableForRoot enable) {
-            return enableForRoot(AccessTable.this::enableWithOperator);
-        }
-
-        @Override
-        public Result onEnableWithoutOperator(AccessEdit.EnableWithoutOperator command) {
-            return enableForRoot(() -> enable(command.sessionEpoch()));
-        }
-
-        @Override
-        public Result onRemoveOperator(AccessEdit.RemoveOperator remove) {
-            return isOperatorNeeded() ? Result.OPERATOR_STAYS : deleteUser(Role.OPERATOR);
-        }
-
-        @Override
-        public Result onSetGrantKeepingLock(AccessEdit.SetGrantKeepingLock set) {
-            Role role = current.role(set.role());
-            int lock = role == null ? 0 : role.permissionsOn(set.grant().keys()) & Role.Permission.LOCK.bit;
-            Role.Grant grant = new Role.Grant(set.grant().keys(), set.grant().permissions() | lock);
-            return setGrant(new AccessEdit.SetGrant(set.role(), grant, true));
-        }
+    private Result edit(AccessEdit edit) {
+        return switch (edit) {
+            case AccessEdit.AddUser add -> addUser(add);
+            case AccessEdit.SetPassword set -> setPassword(set.user(), set.password());
+            case AccessEdit.SetUserRole set -> setUserRole(set);
+            case AccessEdit.AddRole(String name) -> addRole(name);
+            case AccessEdit.RemoveRole(String name) -> removeRole(name);
+            case AccessEdit.SetGrant set -> setGrant(set);
+            case AccessEdit.SetGrantKeepingLock set -> setGrantKeepingLock(set);
+            case AccessEdit.EnableForRoot _ -> enableForRoot(this::enableWithOperator);
+            case AccessEdit.EnableWithoutOperator(int sessionEpoch) -> enableForRoot(() -> enable(sessionEpoch));
+            case AccessEdit.RemoveOperator _ -> isOperatorNeeded() ? Result.OPERATOR_STAYS : deleteUser(Role.OPERATOR);
+        };
     }
 
     private Result addUser(AccessEdit.AddUser add) {
@@ -467,6 +412,13 @@ final class AccessTable implements AccessCommand.AccessHandler<Outcome> {
             return Result.NOTHING;
         }
         return grants.size() > Role.GRANTS_MAX ? Result.FULL : putRole(new Role(role.name(), grants, role.cluster()));
+    }
+
+    private Result setGrantKeepingLock(AccessEdit.SetGrantKeepingLock set) {
+        Role role = current.role(set.role());
+        int lock = role == null ? 0 : role.permissionsOn(set.grant().keys()) & Role.Permission.LOCK.bit;
+        Role.Grant grant = new Role.Grant(set.grant().keys(), set.grant().permissions() | lock);
+        return setGrant(new AccessEdit.SetGrant(set.role(), grant, true));
     }
 
     private boolean isOperatorNeeded() {

@@ -11,7 +11,6 @@ import io.balsa.kv.Query;
 import io.balsa.kv.Role;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.TxnOperation;
-import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Whatever the result reveals needs a permission too: a write that returns the previous value requires read permission.
  * Owned by the state machine's thread.
  */
-final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHandler<Boolean>, Query.Handler<Boolean> {
+final class Authorizer {
     private final Access access;
     private final String user;
     private final LeaseTable leases;
@@ -34,7 +33,20 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     }
 
     private boolean isPermitted(Role.Permission permission, Key key) {
-        return access.isUserPermitted(user, permission, KeyRange.of(key));
+        return isPermitted(permission, KeyRange.of(key));
+    }
+
+    private boolean isPermitted(Role.Permission permission, KeyRange range) {
+        return access.isUserPermitted(user, permission, range);
+    }
+
+    private boolean isOperator() {
+        return access.isUserPermitted(user, Role.ClusterPermission.OPERATE);
+    }
+
+    private boolean mayWrite(KeyRange range, boolean returnPrevious) {
+        return isPermitted(Role.Permission.WRITE, range)
+                && (!returnPrevious || isPermitted(Role.Permission.READ, range));
     }
 
     /** Returns whether the user may see the lock's holder, which requires read or lock permission. */
@@ -48,14 +60,14 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
      */
     private boolean owns(@Nullable StoredLease found) {
         String owner = found == null ? null : found.owner();
-        return owner == null || owner.equals(user) || access.isUserPermitted(user, Role.ClusterPermission.OPERATE);
+        return owner == null || owner.equals(user) || isOperator();
     }
 
     /** Returns whether the user may create leases: an operator, or a user who may write some key or take some lock. */
     private boolean mayHaveLeases() {
         return !access.rangesOf(user, Role.Permission.WRITE).isEmpty()
                 || !access.rangesOf(user, Role.Permission.LOCK).isEmpty()
-                || access.isUserPermitted(user, Role.ClusterPermission.OPERATE);
+                || isOperator();
     }
 
     /**
@@ -64,7 +76,7 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
      */
     private boolean mayRenewOrRevoke(long id) {
         StoredLease lease = leases.find(id);
-        if (lease == null || !rules.corrected() || access.isUserPermitted(user, Role.ClusterPermission.OPERATE)) {
+        if (lease == null || !rules.corrected() || isOperator()) {
             return owns(lease);
         }
         StoredLease.QueueEntry queueEntry = lease.queueEntry();
@@ -72,12 +84,21 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
         return owns(lease) && mayHold && leases.keysAreWithin(lease, access.rangesOf(user, Role.Permission.WRITE));
     }
 
+    private boolean mayRelease(Key lock, long lease) {
+        return isPermitted(Role.Permission.LOCK, lock) && mayRenewOrRevoke(lease);
+    }
+
     /**
      * Returns whether the user may attach a key to the lease. If the lease has no owner, the user must pass
      * {@link #mayRenewOrRevoke}. Renewing a lease requires write permission on all of its keys, so without this check
      * any user could block the renewals by attaching a key that the renewing client may not write.
+     *
+     * @param id 0 for no existing lease, which needs no permission
      */
     private boolean mayAttachTo(long id) {
+        if (id == 0) {
+            return true;
+        }
         StoredLease lease = leases.find(id);
         return (lease != null && lease.owner() == null) ? mayRenewOrRevoke(id) : owns(lease);
     }
@@ -85,276 +106,100 @@ final class Authorizer implements Command.Handler<Boolean>, LeaseCommand.LeaseHa
     /** Returns whether a listing shows this lease to the user. */
     boolean maySeeLease(StoredLease lease) {
         StoredLease.QueueEntry queueEntry = lease.queueEntry();
-        return owns(lease)
-                && (queueEntry == null
-                        || maySeeLock(queueEntry.name())
-                        || access.isUserPermitted(user, Role.ClusterPermission.OPERATE));
+        return owns(lease) && (queueEntry == null || maySeeLock(queueEntry.name()) || isOperator());
     }
 
-    @Override
-    public Boolean onPut(Command.Put put) {
-        return isPermitted(Role.Permission.WRITE, put.key())
-                && (!put.returnPrevious() || isPermitted(Role.Permission.READ, put.key()));
-    }
-
-    @Override
-    public Boolean onDelete(Command.Delete delete) {
-        return isPermitted(Role.Permission.WRITE, delete.key())
-                && (!delete.returnPrevious() || isPermitted(Role.Permission.READ, delete.key()));
-    }
-
-    @Override
-    public Boolean onDeleteRange(Command.DeleteRange delete) {
-        return access.isUserPermitted(user, Role.Permission.WRITE, delete.range());
-    }
-
-    @Override
-    public Boolean onAuthenticated(Command.Authenticated authenticated) {
-        return false; // A nested caller would allow impersonation.
-    }
-
-    @Override
-    public Boolean onIdempotent(Command.Idempotent idempotent) {
-        return idempotent.command().accept(this);
-    }
-
-    @Override
-    public Boolean onSequenced(Command.Sequenced sequenced) {
-        return sequenced.command().accept(this);
+    boolean permits(Command command) {
+        return switch (command) {
+            case Command.Put put -> mayWrite(KeyRange.of(put.key()), put.returnPrevious());
+            case Command.Delete delete -> mayWrite(KeyRange.of(delete.key()), delete.returnPrevious());
+            case Command.DeleteRange delete -> isPermitted(Role.Permission.WRITE, delete.range());
+            case Command.Append append ->
+                isPermitted(
+                        Role.Permission.WRITE, KeyRange.ofPrefix(append.prefix().sharedBytes()));
+            case Command.Txn txn -> permitsTxn(txn);
+            case Command.Authenticated _ -> false; // A nested caller would allow impersonation.
+            case Command.Idempotent idempotent -> permits(idempotent.command());
+            case Command.Sequenced sequenced -> permits(sequenced.command());
+            case Command.Fenced(Key name, var _, LeaseCommand.Revoke revoke) -> mayRelease(name, revoke.lease());
+            case Command.Fenced fenced -> maySeeLock(fenced.name()) && permits(fenced.command());
+            case Command.WithLease withLease -> permits(withLease.command()) && mayAttachTo(withLease.lease());
+            case LeaseCommand.Grant _ -> !rules.corrected() || mayHaveLeases();
+            case LeaseCommand.GrantEtcd _ -> mayHaveLeases();
+            case LeaseCommand.KeepAlive keepAlive -> mayRenewOrRevoke(keepAlive.lease());
+            case LeaseCommand.KeepAliveAll _ -> true; // Each renewal is checked when it is applied.
+            case LeaseCommand.Revoke revoke -> mayRenewOrRevoke(revoke.lease());
+            case LeaseCommand.Acquire acquire -> isPermitted(Role.Permission.LOCK, acquire.name());
+            case LeaseCommand.StepDown(Key name, long fence) -> mayRelease(name, fence);
+            case LeaseCommand.Elapsed _, AccessCommand _, HistoryCommand _ -> isOperator();
+        };
     }
 
     /** Checks the conditions and both branches. Conditions need read permission, because they reveal key contents. */
-    @Override
-    public Boolean onTxn(Command.Txn txn) {
-        return txn.conditions().stream().allMatch(this::isPermitted)
-                && areAllPermitted(txn.then())
-                && areAllPermitted(txn.otherwise());
+    private boolean permitsTxn(Command.Txn txn) {
+        return txn.conditions().stream().allMatch(this::permitsCondition)
+                && txn.operations().allMatch(this::permitsOperation);
     }
 
-    private boolean isPermitted(TxnCondition condition) {
+    private boolean permitsCondition(TxnCondition condition) {
         return condition instanceof TxnCondition.OnLock lock
                 ? maySeeLock(lock.name())
-                : access.isUserPermitted(user, Role.Permission.READ, condition.range());
+                : isPermitted(Role.Permission.READ, condition.range());
     }
 
-    private boolean areAllPermitted(List<TxnOperation> operations) {
-        return operations.stream().allMatch(this::isPermitted);
+    private boolean permitsOperation(TxnOperation operation) {
+        return switch (operation) {
+            case TxnOperation.Put put -> isPermitted(Role.Permission.WRITE, put.key()) && mayAttachTo(put.lease());
+            case TxnOperation.Delete(Key key) -> isPermitted(Role.Permission.WRITE, key);
+            case TxnOperation.Get(Key key) -> isPermitted(Role.Permission.READ, key);
+            case TxnOperation.Increment increment ->
+                isPermitted(Role.Permission.READ, increment.key())
+                        && isPermitted(Role.Permission.WRITE, increment.key());
+            case TxnOperation.Update update ->
+                mayWrite(KeyRange.of(update.key()), update.returnPrevious())
+                        && (update.lease() == null || mayAttachTo(update.lease()));
+            case TxnOperation.Append append -> permits(append.append()) && mayAttachTo(append.lease());
+            case TxnOperation.Unlock(Key name, long fence) -> mayRelease(name, fence);
+            case TxnOperation.GetRange get ->
+                isPermitted(Role.Permission.READ, get.read().range());
+            case TxnOperation.DeleteRange delete -> mayWrite(delete.range(), delete.returnPrevious());
+            case TxnOperation.Nested(Command.Txn txn) -> permitsTxn(txn);
+        };
     }
 
-    private boolean isPermitted(TxnOperation operation) {
-        if (operation instanceof TxnOperation.Nested nested) {
-            return onTxn(nested.txn());
-        }
-        if (operation instanceof TxnOperation.GetRange get) {
-            return access.isUserPermitted(user, Role.Permission.READ, get.read().range());
-        }
-        if (operation instanceof TxnOperation.DeleteRange delete) {
-            return access.isUserPermitted(user, Role.Permission.WRITE, delete.range())
-                    && (!delete.returnPrevious() || access.isUserPermitted(user, Role.Permission.READ, delete.range()));
-        }
-        if (operation instanceof TxnOperation.Append append) {
-            return onAppend(append.append()) && (append.lease() == 0 || mayAttachTo(append.lease()));
-        }
-        if (operation instanceof TxnOperation.Unlock unlock) {
-            return isPermitted(Role.Permission.LOCK, unlock.name()) && mayRenewOrRevoke(unlock.fence());
-        }
-        Key key = ((TxnOperation.SingleKey) operation).key();
-        if (operation instanceof TxnOperation.Update update) {
-            Long lease = update.lease();
-            return isPermitted(Role.Permission.WRITE, key)
-                    && (!update.returnPrevious() || isPermitted(Role.Permission.READ, key))
-                    && (lease == null || lease == 0 || mayAttachTo(lease));
-        }
-        if (operation instanceof TxnOperation.Get) {
-            return isPermitted(Role.Permission.READ, key);
-        }
-        if (operation instanceof TxnOperation.Increment && !isPermitted(Role.Permission.READ, key)) {
-            return false;
-        }
-        return isPermitted(Role.Permission.WRITE, key)
-                && (!(operation instanceof TxnOperation.Put put) || put.lease() == 0 || mayAttachTo(put.lease()));
+    boolean permits(Query query) {
+        return switch (query) {
+            case Query.Get(Key key) -> isPermitted(Role.Permission.READ, key);
+            case Query.Page page -> isPermitted(Role.Permission.READ, page.range());
+            case Query.Since since -> permits(since.page());
+            case Query.Count count -> isPermitted(Role.Permission.READ, count.range());
+            case Query.At at -> permits(at.query());
+            case Query.Versions versions -> isPermitted(Role.Permission.READ, versions.key());
+            case Query.Changes changes ->
+                Stream.concat(changes.keys().stream(), changes.locks().stream())
+                        .allMatch(range -> isPermitted(Role.Permission.WATCH, range));
+            case Query.History _, Query.RevisionAt _, Query.TimeOf _ -> true;
+            case Query.Lease lease -> mayLookUp(lease);
+            case Query.Leases _ -> true; // The listing is filtered per lease instead.
+            case Query.Lock lock -> maySeeLock(lock.name());
+            case Query.Locks locks ->
+                isPermitted(Role.Permission.READ, locks.range()) || isPermitted(Role.Permission.LOCK, locks.range());
+            case Query.QueueEntry(long lease) -> mayRenewOrRevoke(lease);
+            case Query.CheckPermission check -> access.isUserPermitted(user, check.permission());
+            case Query.AccessSnapshot _ -> isOperator();
+            case Query.DiscardsHistory(Command command) -> permits(command);
+            case Query.Authenticated _ -> false;
+            // This query is internal, so no client may send it. When the server runs it, the query checks the
+            // permissions of the command that it looks up.
+            case Query.EarlierAttempt _ -> false;
+        };
     }
 
-    @Override
-    public Boolean onAppend(Command.Append append) {
-        return access.isUserPermitted(
-                user, Role.Permission.WRITE, KeyRange.ofPrefix(append.prefix().sharedBytes()));
-    }
-
-    @Override
-    public Boolean onFenced(Command.Fenced fenced) {
-        if (fenced.command() instanceof LeaseCommand.Revoke revoke) {
-            return isPermitted(Role.Permission.LOCK, fenced.name()) && mayRenewOrRevoke(revoke.lease());
-        }
-        return maySeeLock(fenced.name()) && fenced.command().accept(this);
-    }
-
-    @Override
-    public Boolean onWithLease(Command.WithLease withLease) {
-        return withLease.command().accept(this) && (withLease.lease() == 0 || mayAttachTo(withLease.lease()));
-    }
-
-    @Override
-    public Boolean onLease(LeaseCommand command) {
-        return command.accept((LeaseCommand.LeaseHandler<Boolean>) this);
-    }
-
-    @Override
-    public Boolean onAccess(AccessCommand command) {
-        return access.isUserPermitted(user, Role.ClusterPermission.OPERATE);
-    }
-
-    @Override
-    public Boolean onHistory(HistoryCommand command) {
-        return access.isUserPermitted(user, Role.ClusterPermission.OPERATE);
-    }
-
-    @Override
-    public Boolean onGrant(LeaseCommand.Grant grant) {
-        return !rules.corrected() || mayHaveLeases();
-    }
-
-    @Override
-    public Boolean onGrantEtcd(LeaseCommand.GrantEtcd grant) {
-        return mayHaveLeases();
-    }
-
-    @Override
-    public Boolean onKeepAlive(LeaseCommand.KeepAlive keepAlive) {
-        return mayRenewOrRevoke(keepAlive.lease());
-    }
-
-    @Override
-    public Boolean onKeepAliveAll(LeaseCommand.KeepAliveAll keepAlive) {
-        return true; // Each renewal is checked when it is applied.
-    }
-
-    @Override
-    public Boolean onRevoke(LeaseCommand.Revoke revoke) {
-        return mayRenewOrRevoke(revoke.lease());
-    }
-
-    @Override
-    public Boolean onAcquire(LeaseCommand.Acquire acquire) {
-        return isPermitted(Role.Permission.LOCK, acquire.name());
-    }
-
-    @Override
-    public Boolean onStepDown(LeaseCommand.StepDown stepDown) {
-        return onFenced(
-                new Command.Fenced(stepDown.name(), stepDown.fence(), new LeaseCommand.Revoke(stepDown.fence())));
-    }
-
-    @Override
-    public Boolean onElapsed(LeaseCommand.Elapsed elapsed) {
-        return access.isUserPermitted(user, Role.ClusterPermission.OPERATE);
-    }
-
-    @Override
-    public Boolean onAuthenticated(Query.Authenticated authenticated) {
-        return false;
-    }
-
-    @Override
-    public Boolean onGet(Query.Get get) {
-        return isPermitted(Role.Permission.READ, get.key());
-    }
-
-    @Override
-    public Boolean onPage(Query.Page page) {
-        return access.isUserPermitted(user, Role.Permission.READ, page.range());
-    }
-
-    @Override
-    public Boolean onSince(Query.Since since) {
-        return onPage(since.page());
-    }
-
-    @Override
-    public Boolean onCount(Query.Count count) {
-        return access.isUserPermitted(user, Role.Permission.READ, count.range());
-    }
-
-    @Override
-    public Boolean onAt(Query.At at) {
-        return at.query().accept(this);
-    }
-
-    @Override
-    public Boolean onVersions(Query.Versions versions) {
-        return isPermitted(Role.Permission.READ, versions.key());
-    }
-
-    @Override
-    public Boolean onChanges(Query.Changes changes) {
-        return Stream.concat(changes.keys().stream(), changes.locks().stream())
-                .allMatch(range -> access.isUserPermitted(user, Role.Permission.WATCH, range));
-    }
-
-    @Override
-    public Boolean onHistory(Query.History history) {
-        return true;
-    }
-
-    @Override
-    public Boolean onRevisionAt(Query.RevisionAt query) {
-        return true;
-    }
-
-    @Override
-    public Boolean onTimeOf(Query.TimeOf query) {
-        return true;
-    }
-
-    @Override
-    public Boolean onLease(Query.Lease lease) {
+    private boolean mayLookUp(Query.Lease lease) {
         StoredLease found = leases.find(lease.id());
         return owns(found)
                 && (found == null
                         || !lease.withKeys()
                         || leases.keysAreWithin(found, access.rangesOf(user, Role.Permission.READ)));
-    }
-
-    @Override
-    public Boolean onLeases(Query.Leases query) {
-        return true; // The listing is filtered per lease instead.
-    }
-
-    @Override
-    public Boolean onLock(Query.Lock lock) {
-        return maySeeLock(lock.name());
-    }
-
-    @Override
-    public Boolean onLocks(Query.Locks locks) {
-        return access.isUserPermitted(user, Role.Permission.READ, locks.range())
-                || access.isUserPermitted(user, Role.Permission.LOCK, locks.range());
-    }
-
-    @Override
-    public Boolean onQueueEntry(Query.QueueEntry queueEntry) {
-        return mayRenewOrRevoke(queueEntry.lease());
-    }
-
-    @Override
-    public Boolean onCheckPermission(Query.CheckPermission check) {
-        return access.isUserPermitted(user, check.permission());
-    }
-
-    @Override
-    public Boolean onAccess(Query.AccessSnapshot query) {
-        return access.isUserPermitted(user, Role.ClusterPermission.OPERATE);
-    }
-
-    @Override
-    public Boolean onDiscardsHistory(Query.DiscardsHistory query) {
-        return query.command().accept(this);
-    }
-
-    @Override
-    public Boolean onEarlierAttempt(Query.EarlierAttempt query) {
-        // This query is internal, so no client may send it. When the server runs it, the query checks the permissions
-        // of the command that it looks up.
-        return false;
     }
 }

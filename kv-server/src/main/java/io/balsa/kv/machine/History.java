@@ -10,7 +10,7 @@ import io.balsa.kv.Query;
  * Decides what history retains: applies the history commands, and enforces the size and age limits (ADR 32). It writes
  * nothing until history is first turned on. Call {@link #reload} first. Owned by the state machine's thread.
  */
-final class History implements HistoryCommand.HistoryHandler<Outcome> {
+final class History {
     /**
      * The size up to which the changes of one log entry are recorded with their previous values. They stay in memory until
      * the entry is fully applied.
@@ -232,23 +232,38 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         return times.hasBegun() && Tables.valueBytes(record) >= RecordedChange.LARGE_VALUE_BYTES;
     }
 
-    @Override
-    public Outcome onEnable(HistoryCommand.Enable enable) {
-        enable(enable);
-        return changed();
+    Outcome apply(HistoryCommand command) {
+        switch (command) {
+            case HistoryCommand.Enable enable -> enable(enable);
+            case HistoryCommand.EnableForEtcd _ -> enableForEtcd();
+            case HistoryCommand.AdvanceForEtcd _ -> advanceForEtcd();
+            case HistoryCommand.Advance advance -> advance(advance);
+            case HistoryCommand.Freeze _ -> freeze();
+            case HistoryCommand.Stamp stamp -> stamp(stamp);
+            case HistoryCommand.Disable _ -> disable();
+            case HistoryCommand.Compact compact -> {
+                if (enabled && compact.revision() > revision.last()) {
+                    return new Outcome.FutureRevision(revision.last());
+                }
+                compact(compact);
+            }
+            case HistoryCommand.Trim(int elapsedMillis) -> {
+                if (hasBeenEnabled) {
+                    trim(elapsedMillis);
+                }
+            }
+        }
+        return new Outcome.HistoryChanged(revision.last(), status());
     }
 
-    @Override
-    public Outcome onEnableForEtcd(HistoryCommand.EnableForEtcd enable) {
+    private void enableForEtcd() {
         enable(new HistoryCommand.Enable(0, 0));
         if (revision.last() == 0) {
             revision.skip(1);
         }
-        return changed();
     }
 
-    @Override
-    public Outcome onAdvanceForEtcd(HistoryCommand.AdvanceForEtcd advance) {
+    private void advanceForEtcd() {
         enable(new HistoryCommand.Enable(0, 0));
         if (changesAfter() >= revision.last()) {
             revision.skip(1);
@@ -256,7 +271,6 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         if (hasVersion12Rules) {
             records.put(Tables.ETCD_CLIENTS, new byte[0]);
         }
-        return changed();
     }
 
     /** See {@link HistoryView#mayHaveServedEtcdClients}. */
@@ -264,32 +278,19 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
         return records.get(Tables.ETCD_CLIENTS) != null || (enabled && !hasVersion12Rules);
     }
 
-    @Override
-    public Outcome onAdvance(HistoryCommand.Advance advance) {
+    private void advance(HistoryCommand.Advance advance) {
         if (advance.revision() > revision.last()) {
             revision.skip(advance.revision() - revision.last());
         }
-        return changed();
     }
 
-    @Override
-    public Outcome onFreeze(HistoryCommand.Freeze freeze) {
-        if (enabled) {
-            freeze();
-        }
-        return changed();
-    }
-
-    @Override
-    public Outcome onStamp(HistoryCommand.Stamp stamp) {
+    private void stamp(HistoryCommand.Stamp stamp) {
         if (enabled) {
             times.stamp(revision.last(), stamp.timeMillis());
         }
-        return changed();
     }
 
-    @Override
-    public Outcome onDisable(HistoryCommand.Disable disable) {
+    private void disable() {
         if (enabled) {
             enabled = false;
             times.end();
@@ -297,31 +298,13 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
             blocks.discardThrough(revision.last());
             trim(0);
         }
-        return changed();
     }
 
-    @Override
-    public Outcome onCompact(HistoryCommand.Compact compact) {
+    private void compact(HistoryCommand.Compact compact) {
         if (enabled) {
-            if (compact.revision() > revision.last()) {
-                return new Outcome.FutureRevision(revision.last());
-            }
             compacted = Math.max(compacted, compact.revision() == Query.At.NOW ? revision.last() : compact.revision());
             trim(0);
         }
-        return changed();
-    }
-
-    @Override
-    public Outcome onTrim(HistoryCommand.Trim trim) {
-        if (hasBeenEnabled) {
-            trim(trim.elapsedMillis());
-        }
-        return changed();
-    }
-
-    private Outcome changed() {
-        return new Outcome.HistoryChanged(revision.last(), status());
     }
 
     private void enable(HistoryCommand.Enable enable) {
@@ -337,7 +320,7 @@ final class History implements HistoryCommand.HistoryHandler<Outcome> {
 
     private void freeze() {
         long bytes = bytes() + FROZEN_SLACK_BYTES;
-        if (bytes < frozenBytes) {
+        if (enabled && bytes < frozenBytes) {
             frozenBytes = bytes;
             records.put(Tables.HISTORY_FREEZE, Tables.numbers(bytes));
         }

@@ -81,17 +81,7 @@ public final class HistoryCost {
         }
         HistoryCost cost = new HistoryCost(state, limit);
         for (TxnOperation operation : branch) {
-            if (operation instanceof TxnOperation.DeleteRange delete) {
-                cost.addRange(delete.range());
-            } else if (operation instanceof TxnOperation.Append append) {
-                cost.add(Tables.keyRecord(append.append().keyAt(0)), RecordedChange.NO_VERSION);
-                cost.bytes += NEW_RECORD_BYTES + append.append().value().remaining();
-            } else if (operation instanceof TxnOperation.SingleKey single && operation.writes()) {
-                cost.addKey(single.key());
-                cost.bytes += operation instanceof TxnOperation.Delete ? 0 : NEW_RECORD_BYTES;
-                cost.bytes +=
-                        operation instanceof TxnOperation.Put put ? put.value().remaining() : 0;
-            }
+            cost.addOperation(operation);
             if (cost.bytes > limit) {
                 return true;
             }
@@ -99,10 +89,27 @@ public final class HistoryCost {
         return false;
     }
 
-    private void addKey(Key key) {
+    private void addOperation(TxnOperation operation) {
+        switch (operation) {
+            case TxnOperation.DeleteRange delete -> addRange(delete.range());
+            case TxnOperation.Append append -> {
+                add(Tables.keyRecord(append.append().keyAt(0)), RecordedChange.NO_VERSION);
+                bytes += NEW_RECORD_BYTES + append.append().value().remaining();
+            }
+            case TxnOperation.Put put ->
+                addKey(put.key(), NEW_RECORD_BYTES + put.value().remaining());
+            case TxnOperation.Update update -> addKey(update.key(), NEW_RECORD_BYTES);
+            case TxnOperation.Increment increment -> addKey(increment.key(), NEW_RECORD_BYTES);
+            case TxnOperation.Delete delete -> addKey(delete.key(), 0);
+            case TxnOperation.Get _, TxnOperation.GetRange _, TxnOperation.Unlock _, TxnOperation.Nested _ -> {}
+        }
+    }
+
+    private void addKey(Key key, int newRecordBytes) {
         byte[] recordKey = Tables.keyRecord(key);
         byte[] record = state.get(recordKey);
         add(recordKey, record == null ? RecordedChange.NO_VERSION : record);
+        bytes += newRecordBytes;
     }
 
     /** Stops at the limit on keys, because the state machine rejects a command that exceeds it. */

@@ -12,6 +12,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,15 +68,12 @@ final class IdempotencyTable {
      * @param application applies the wrapped command
      */
     Outcome applyOnce(
-            Command.Idempotent idempotent,
-            ByteBuffer bytes,
-            @Nullable String user,
-            Command.Handler<Outcome> application) {
+            Command.Idempotent idempotent, ByteBuffer bytes, @Nullable String user, Supplier<Outcome> application) {
         Outcome earlier = earlierOutcome(idempotent, bytes, user);
         if (earlier != null) {
             return earlier;
         }
-        Outcome outcome = idempotent.command().accept(application);
+        Outcome outcome = application.get();
         if (outcome instanceof Outcome.SteppingDown || outcome instanceof Outcome.NoWaiter) {
             return outcome; // Command version 10 does not store these.
         }

@@ -160,7 +160,7 @@ public final class KvStateMachine {
             Command decoded = CommandCodec.decode(command);
             outcome = lacksCaller(decoded)
                     ? new Outcome.Denied(revision.last(), false)
-                    : decoded.accept(new Dispatcher(command, null, false));
+                    : new Dispatcher(command, null, false).dispatch(decoded);
         } catch (MalformedCommandException malformed) {
             outcome = new Outcome.Invalid(revision.last(), malformed.reason());
         }
@@ -229,7 +229,7 @@ public final class KvStateMachine {
     private boolean mayRun(@Nullable String user, Command command) {
         Access accessSnapshot = access.current();
         return !accessSnapshot.isAuthEnabled()
-                || (user != null && command.accept(new Authorizer(accessSnapshot, user, leaseTable, rules)));
+                || (user != null && new Authorizer(accessSnapshot, user, leaseTable, rules).permits(command));
     }
 
     /** Returns the users, roles and tokens as of the last applied entry. Thread-safe. */
@@ -304,7 +304,7 @@ public final class KvStateMachine {
     }
 
     public QueryResult query(Query query) {
-        return query.accept(queries);
+        return queries.execute(query);
     }
 
     /**
@@ -396,7 +396,7 @@ public final class KvStateMachine {
     }
 
     /** Dispatches each kind of command to the component that applies it. */
-    private final class Dispatcher implements Command.Handler<Outcome> {
+    private final class Dispatcher {
         private final ByteBuffer bytes;
         private final @Nullable String user;
         private final boolean isFromServer;
@@ -409,63 +409,48 @@ public final class KvStateMachine {
             this.isFromServer = isFromServer;
         }
 
-        @Override
-        public Outcome onPut(Command.Put put) {
-            return keys.put(put);
+        Outcome dispatch(Command command) {
+            return switch (command) {
+                case Command.Put put -> keys.put(put);
+                case Command.Delete delete -> keys.delete(delete);
+                case Command.DeleteRange delete -> deleteRange(delete);
+                case Command.Idempotent idempotent -> applyOnce(idempotent);
+                case Command.Sequenced(var id, Command inner) ->
+                    sessions.applyOnce(id, bytes, owner(), () -> dispatch(inner));
+                case Command.Txn txn ->
+                    transactions.commit(txn, owner(), lease -> applyToLeases(new LeaseCommand.Revoke(lease)));
+                case Command.Append append -> keys.append(append);
+                case Command.Fenced fenced -> applyIfHolder(fenced);
+                case Command.WithLease withLease -> keys.putWithLease(withLease, owner());
+                case Command.Authenticated authenticated -> applyAsCaller(authenticated);
+                case LeaseCommand lease -> applyToLeases(lease);
+                case AccessCommand change -> changeAccess(change);
+                case HistoryCommand change -> history.apply(change);
+            };
         }
 
-        @Override
-        public Outcome onDelete(Command.Delete delete) {
-            return keys.delete(delete);
-        }
-
-        @Override
-        public Outcome onDeleteRange(Command.DeleteRange delete) {
+        private Outcome deleteRange(Command.DeleteRange delete) {
             if (delete.isLarge()) {
                 history.beginLargeDelete();
             }
             return keys.deleteRange(readAhead.keysOf(delete));
         }
 
-        @Override
-        public Outcome onIdempotent(Command.Idempotent idempotent) {
+        private Outcome applyOnce(Command.Idempotent idempotent) {
             idempotencyKey = idempotent.id();
-            return idempotency.applyOnce(idempotent, bytes, user, this);
+            return idempotency.applyOnce(idempotent, bytes, user, () -> dispatch(idempotent.command()));
         }
 
-        @Override
-        public Outcome onSequenced(Command.Sequenced sequenced) {
-            return sessions.applyOnce(
-                    sequenced.id(), bytes, owner(), () -> sequenced.command().accept(this));
-        }
-
-        @Override
-        public Outcome onTxn(Command.Txn txn) {
-            return transactions.commit(txn, owner(), lease -> onLease(new LeaseCommand.Revoke(lease)));
-        }
-
-        @Override
-        public Outcome onAppend(Command.Append append) {
-            return keys.append(append);
-        }
-
-        @Override
-        public Outcome onFenced(Command.Fenced fenced) {
+        private Outcome applyIfHolder(Command.Fenced fenced) {
             long holder = locks.holder(fenced.name());
             if (holder == fenced.fence()) {
-                return fenced.command().accept(this);
+                return dispatch(fenced.command());
             }
             statistics.fencesRejected++;
             return new Outcome.FenceLost(revision.last(), holder);
         }
 
-        @Override
-        public Outcome onWithLease(Command.WithLease withLease) {
-            return keys.putWithLease(withLease, owner());
-        }
-
-        @Override
-        public Outcome onAuthenticated(Command.Authenticated authenticated) {
+        private Outcome applyAsCaller(Command.Authenticated authenticated) {
             Outcome denied = denial(authenticated);
             String caller = access.current().userOf(authenticated.caller());
             if (denied != null) {
@@ -475,23 +460,22 @@ public final class KvStateMachine {
                         : denied;
             }
 
-            return authenticated
-                    .command()
-                    .accept(new Dispatcher(bytes, caller, authenticated.caller().equals(Credential.SERVER)));
+            return new Dispatcher(bytes, caller, authenticated.caller().equals(Credential.SERVER))
+                    .dispatch(authenticated.command());
         }
 
-        @Override
-        public Outcome onLease(LeaseCommand command) {
-            return command.accept(new Leases(
-                    leaseTable,
-                    locks,
-                    keys,
-                    revision,
-                    statistics,
-                    owner(),
-                    this::isPermitted,
-                    isFromServer,
-                    idempotencyKey));
+        private Outcome applyToLeases(LeaseCommand command) {
+            return new Leases(
+                            leaseTable,
+                            locks,
+                            keys,
+                            revision,
+                            statistics,
+                            owner(),
+                            this::isPermitted,
+                            isFromServer,
+                            idempotencyKey)
+                    .apply(command);
         }
 
         private boolean isPermitted(Command command) {
@@ -502,15 +486,9 @@ public final class KvStateMachine {
             return access.current().isAuthEnabled() ? user : null;
         }
 
-        @Override
-        public Outcome onAccess(AccessCommand command) {
+        private Outcome changeAccess(AccessCommand command) {
             state.addWork(access.current().estimatedBytes());
-            return command.accept(access);
-        }
-
-        @Override
-        public Outcome onHistory(HistoryCommand command) {
-            return command.accept(history);
+            return access.apply(command);
         }
     }
 }

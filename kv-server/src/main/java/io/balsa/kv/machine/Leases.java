@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Applies lease and lock commands. Owned by the state machine's thread. */
-final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
+final class Leases {
     /** The most leases that one {@link LeaseCommand.Elapsed} expires, so that it does not delay other commands. */
     private static final int EXPIRED_PER_COMMAND_MAX = 1_000;
 
@@ -56,8 +56,20 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         this.idempotencyKey = idempotencyKey;
     }
 
-    @Override
-    public Outcome onGrant(LeaseCommand.Grant grant) {
+    Outcome apply(LeaseCommand command) {
+        return switch (command) {
+            case LeaseCommand.Grant grant -> grant(grant);
+            case LeaseCommand.GrantEtcd grant -> grantEtcd(grant);
+            case LeaseCommand.KeepAlive keepAlive -> renew(keepAlive);
+            case LeaseCommand.KeepAliveAll keepAlive -> renewAll(keepAlive);
+            case LeaseCommand.Revoke revoke -> revoke(revoke);
+            case LeaseCommand.Acquire acquire -> acquire(acquire);
+            case LeaseCommand.StepDown stepDown -> askToStepDown(stepDown);
+            case LeaseCommand.Elapsed elapsed -> expire(elapsed);
+        };
+    }
+
+    private Outcome grant(LeaseCommand.Grant grant) {
         if (leases.isFull()) {
             return new Outcome.LeasesFull(revision.last(), leases.limits().leases(), false);
         }
@@ -68,8 +80,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         return new Outcome.Granted(id, id, ttl);
     }
 
-    @Override
-    public Outcome onGrantEtcd(LeaseCommand.GrantEtcd grant) {
+    private Outcome grantEtcd(LeaseCommand.GrantEtcd grant) {
         if (leases.find(grant.id()) != null) {
             return new Outcome.LeaseExists(revision.last(), grant.id());
         }
@@ -82,8 +93,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         return new Outcome.Granted(revision.last(), id, grant.ttlMillis());
     }
 
-    @Override
-    public Outcome onKeepAlive(LeaseCommand.KeepAlive keepAlive) {
+    private Outcome renew(LeaseCommand.KeepAlive keepAlive) {
         StoredLease lease = leases.findAlive(keepAlive.lease(), keepAlive.kind());
         if (lease == null) {
             return new Outcome.LeaseNotFound(revision.last(), keepAlive.lease());
@@ -98,19 +108,17 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         return new Outcome.Granted(revision.last(), lease.id(), lease.ttlMillis());
     }
 
-    @Override
-    public Outcome onKeepAliveAll(LeaseCommand.KeepAliveAll keepAlive) {
+    private Outcome renewAll(LeaseCommand.KeepAliveAll keepAlive) {
         List<Long> ttlMillis = new ArrayList<>();
         for (long lease : keepAlive.leases()) {
             LeaseCommand.KeepAlive renewal = new LeaseCommand.KeepAlive(lease, 0);
-            Outcome outcome = isPermitted.test(renewal) ? onKeepAlive(renewal) : null;
+            Outcome outcome = isPermitted.test(renewal) ? renew(renewal) : null;
             ttlMillis.add(outcome instanceof Outcome.Granted granted ? granted.ttlMillis() : 0L);
         }
         return new Outcome.Renewed(revision.last(), ttlMillis);
     }
 
-    @Override
-    public Outcome onRevoke(LeaseCommand.Revoke revoke) {
+    private Outcome revoke(LeaseCommand.Revoke revoke) {
         StoredLease lease = leases.find(revoke.lease());
         if (lease == null || lease.kind() != revoke.kind()) {
             return new Outcome.LeaseNotFound(revision.last(), revoke.lease());
@@ -119,8 +127,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         return new Outcome.Ended(revision.last(), 1, keysEnded);
     }
 
-    @Override
-    public Outcome onAcquire(LeaseCommand.Acquire acquire) {
+    private Outcome acquire(LeaseCommand.Acquire acquire) {
         long holder = locks.holder(acquire.name());
         if (holder != 0 && acquire.waitMillis() == 0) {
             return new Outcome.LockHeld(revision.last(), holder, locks.valueOf(holder));
@@ -141,8 +148,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
         return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
     }
 
-    @Override
-    public Outcome onStepDown(LeaseCommand.StepDown stepDown) {
+    private Outcome askToStepDown(LeaseCommand.StepDown stepDown) {
         long current = locks.holder(stepDown.name());
         StoredLease holder = current == stepDown.fence() ? leases.find(current) : null;
         if (holder == null) {
@@ -162,8 +168,7 @@ final class Leases implements LeaseCommand.LeaseHandler<Outcome> {
     /**
      * Expires the due leases, each at its own revision. If one command cannot expire them all, the next one continues.
      */
-    @Override
-    public Outcome onElapsed(LeaseCommand.Elapsed elapsed) {
+    private Outcome expire(LeaseCommand.Elapsed elapsed) {
         leases.advanceClock(elapsed.millis());
         long ended = 0;
         long keysEnded = 0;

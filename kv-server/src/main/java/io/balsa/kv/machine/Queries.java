@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Answers queries from a {@link State} without changing it. Owned by the state machine's thread. */
-final class Queries implements Query.Handler<QueryResult> {
+final class Queries {
     /** A sentinel result for a query that has paused and must be resumed. */
     private static final QueryResult UNFINISHED = new QueryResult.Allowed(-1);
 
@@ -59,7 +59,7 @@ final class Queries implements Query.Handler<QueryResult> {
     @Nullable
     QueryResult slice(Query query, long workMax) {
         sliceWork = workMax;
-        QueryResult result = query.accept(this);
+        QueryResult result = execute(query);
         sliceWork = Long.MAX_VALUE;
         if (result.equals(UNFINISHED)) {
             return null;
@@ -72,65 +72,53 @@ final class Queries implements Query.Handler<QueryResult> {
         return result instanceof QueryResult.Count && query.isScan() && counter.isUnfinished() ? null : result;
     }
 
-    @Override
-    public QueryResult onGet(Query.Get get) {
+    QueryResult execute(Query query) {
+        return switch (query) {
+            case Query.Get get -> get(get);
+            case Query.Page page -> new PageReader(state, page).read(revision.last());
+            case Query.Since since -> orUnfinished(changedKeys.read(since, revision.last(), workEnd()));
+            case Query.Count count -> count(count);
+            case Query.At at -> orUnfinished(history.at(at, workEnd()));
+            case Query.Versions versions -> orUnfinished(history.versions(versions, workEnd()));
+            case Query.Changes changes -> history.changes(changes, workEnd());
+            case Query.History _ -> history.status();
+            case Query.RevisionAt(long timeMillis) -> history.revisionAt(timeMillis);
+            case Query.TimeOf timeOf -> history.timeOf(timeOf.revision());
+            case Query.Lease lease -> findLease(lease);
+            case Query.Leases listing -> list(listing, _ -> true);
+            case Query.Lock(Key name, int queueMax) ->
+                new QueryResult.Lock(revision.last(), locks.find(name, queueMax));
+            case Query.Locks listing -> listLocks(listing);
+            case Query.QueueEntry entry -> findQueueEntry(entry);
+            case Query.Authenticated authenticated -> executeAsCaller(authenticated);
+            case Query.CheckPermission _ -> new QueryResult.Allowed(revision.last());
+            case Query.AccessSnapshot _ -> accessSnapshot();
+            case Query.EarlierAttempt attempt ->
+                new QueryResult.EarlierAttempt(revision.last(), idempotencyLookup.apply(attempt));
+            case Query.DiscardsHistory check -> discardsHistory(check);
+        };
+    }
+
+    private static QueryResult orUnfinished(@Nullable QueryResult result) {
+        return Objects.requireNonNullElse(result, UNFINISHED);
+    }
+
+    private QueryResult get(Query.Get get) {
         byte[] record = state.get(Tables.keyRecord(get.key()));
         return new QueryResult.One(revision.last(), record == null ? null : Tables.keyValue(get.key(), record, true));
     }
 
-    @Override
-    public QueryResult onPage(Query.Page page) {
-        return new PageReader(state, page).read(revision.last());
-    }
-
-    @Override
-    public QueryResult onSince(Query.Since query) {
-        return Objects.requireNonNullElse(changedKeys.read(query, revision.last(), workEnd()), UNFINISHED);
-    }
-
-    @Override
-    public QueryResult onCount(Query.Count query) {
+    private QueryResult count(Query.Count query) {
         // A long count runs in slices and keeps its progress in the shared counter. A count with a limit of 0 may run
         // between two slices, so it uses a separate counter to leave that progress intact.
         return (query.isScan() ? counter : new KeyCounter(state)).count(query, revision.last(), sliceWork);
-    }
-
-    @Override
-    public QueryResult onAt(Query.At query) {
-        return Objects.requireNonNullElse(history.at(query, workEnd()), UNFINISHED);
-    }
-
-    @Override
-    public QueryResult onVersions(Query.Versions query) {
-        return Objects.requireNonNullElse(history.versions(query, workEnd()), UNFINISHED);
-    }
-
-    @Override
-    public QueryResult onChanges(Query.Changes query) {
-        return history.changes(query, workEnd());
-    }
-
-    @Override
-    public QueryResult onHistory(Query.History query) {
-        return history.status();
-    }
-
-    @Override
-    public QueryResult onRevisionAt(Query.RevisionAt query) {
-        return history.revisionAt(query.timeMillis());
-    }
-
-    @Override
-    public QueryResult onTimeOf(Query.TimeOf query) {
-        return history.timeOf(query.revision());
     }
 
     private long workEnd() {
         return state.work() + Math.min(sliceWork, Long.MAX_VALUE - state.work());
     }
 
-    @Override
-    public QueryResult onLease(Query.Lease query) {
+    private QueryResult findLease(Query.Lease query) {
         StoredLease lease = query.port() == LeaseKind.ETCD
                 ? leases.findAlive(query.id(), LeaseKind.ETCD)
                 : leases.findAlive(query.id());
@@ -142,11 +130,6 @@ final class Queries implements Query.Handler<QueryResult> {
                         leases.remainingMillis(lease),
                         lease.totalKeys(),
                         query.withKeys() ? leases.keysOf(lease) : List.of());
-    }
-
-    @Override
-    public QueryResult onLeases(Query.Leases query) {
-        return list(query, lease -> true);
     }
 
     private QueryResult list(Query.Leases query, Predicate<StoredLease> visible) {
@@ -174,13 +157,7 @@ final class Queries implements Query.Handler<QueryResult> {
                 queueEntry != null && queueEntry.previous() != 0);
     }
 
-    @Override
-    public QueryResult onLock(Query.Lock query) {
-        return new QueryResult.Lock(revision.last(), locks.find(query.name(), query.queueMax()));
-    }
-
-    @Override
-    public QueryResult onLocks(Query.Locks query) {
+    private QueryResult listLocks(Query.Locks query) {
         Key after = query.after();
         List<Key> names = new ArrayList<>();
         scan(
@@ -207,8 +184,7 @@ final class Queries implements Query.Handler<QueryResult> {
         return new QueryResult.Locks(revision.last(), holders, more ? names.get(query.limit() - 1) : null);
     }
 
-    @Override
-    public QueryResult onQueueEntry(Query.QueueEntry query) {
+    private QueryResult findQueueEntry(Query.QueueEntry query) {
         StoredLease lease = leases.findAlive(query.lease());
         StoredLease.QueueEntry queueEntry = lease == null ? null : lease.queueEntry();
         return lease == null || queueEntry == null
@@ -221,40 +197,27 @@ final class Queries implements Query.Handler<QueryResult> {
                         locks.find(queueEntry.name(), 0));
     }
 
-    @Override
-    public QueryResult onAuthenticated(Query.Authenticated authenticated) {
+    private QueryResult executeAsCaller(Query.Authenticated authenticated) {
         Access accessSnapshot = access.current();
         if (accessSnapshot.isAuthEnabled()) {
             String user = accessSnapshot.userOf(authenticated.caller());
             Authorizer authorizer = user == null ? null : new Authorizer(accessSnapshot, user, leases, rules);
-            if (authorizer == null || !authenticated.query().accept(authorizer)) {
+            if (authorizer == null || !authorizer.permits(authenticated.query())) {
                 return new QueryResult.Denied(revision.last(), user != null);
             }
             if (authenticated.query() instanceof Query.Leases listing) {
                 return list(listing, authorizer::maySeeLease);
             }
         }
-        return authenticated.query().accept(this);
+        return execute(authenticated.query());
     }
 
-    @Override
-    public QueryResult onCheckPermission(Query.CheckPermission check) {
-        return new QueryResult.Allowed(revision.last());
-    }
-
-    @Override
-    public QueryResult onAccess(Query.AccessSnapshot query) {
+    private QueryResult accessSnapshot() {
         state.addWork(access.current().estimatedBytes());
         return new QueryResult.AccessSnapshot(revision.last(), access.current());
     }
 
-    @Override
-    public QueryResult onEarlierAttempt(Query.EarlierAttempt query) {
-        return new QueryResult.EarlierAttempt(revision.last(), idempotencyLookup.apply(query));
-    }
-
-    @Override
-    public QueryResult onDiscardsHistory(Query.DiscardsHistory query) {
+    private QueryResult discardsHistory(Query.DiscardsHistory query) {
         long limit = HistoryCost.limit(history.bytesMax());
         boolean discards = history.isEnabled() && HistoryCost.exceedsLimit(state, query.command(), limit);
         return new QueryResult.DiscardsHistory(revision.last(), discards, limit);

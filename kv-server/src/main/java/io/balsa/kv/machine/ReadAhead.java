@@ -1,6 +1,8 @@
 package io.balsa.kv.machine;
 
+import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
@@ -111,21 +113,22 @@ final class ReadAhead {
     }
 
     private static boolean grantsLease(Command command) {
-        if (command instanceof Command.Authenticated authenticated) {
-            return grantsLease(authenticated.command());
-        }
-        if (command instanceof Command.Idempotent idempotent) {
-            return grantsLease(idempotent.command());
-        }
-        if (command instanceof Command.Sequenced sequenced) {
-            return grantsLease(sequenced.command());
-        }
-        if (command instanceof Command.Fenced fenced) {
-            return grantsLease(fenced.command());
-        }
-        return command instanceof LeaseCommand.Grant
-                || command instanceof LeaseCommand.Acquire
-                || (command instanceof Command.WithLease withLease && withLease.lease() == 0);
+        return switch (command) {
+            case Command.Authenticated authenticated -> grantsLease(authenticated.command());
+            case Command.Idempotent idempotent -> grantsLease(idempotent.command());
+            case Command.Sequenced sequenced -> grantsLease(sequenced.command());
+            case Command.Fenced fenced -> grantsLease(fenced.command());
+            case Command.WithLease withLease -> withLease.lease() == 0;
+            case LeaseCommand.Grant _, LeaseCommand.Acquire _ -> true;
+            case Command.Put _,
+                    Command.Delete _,
+                    Command.DeleteRange _,
+                    Command.Txn _,
+                    Command.Append _,
+                    LeaseCommand _,
+                    AccessCommand _,
+                    HistoryCommand _ -> false;
+        };
     }
 
     /** Collects the keys that a transaction may access. Range reads are skipped, because their size is limited. */
@@ -137,14 +140,12 @@ final class ReadAhead {
         }
         for (List<TxnOperation> branch : List.of(txn.then(), txn.otherwise())) {
             for (TxnOperation operation : branch) {
-                if (operation instanceof TxnOperation.SingleKey singleKey) {
-                    keys.add(singleKey.key());
-                } else if (operation instanceof TxnOperation.GetRange get) {
-                    collectIfSingle(get.read().range(), keys);
-                } else if (operation instanceof TxnOperation.DeleteRange delete) {
-                    collectDeleted(delete.range(), keys);
-                } else if (operation instanceof TxnOperation.Nested nested) {
-                    collect(nested.txn(), keys);
+                switch (operation) {
+                    case TxnOperation.SingleKey singleKey -> keys.add(singleKey.key());
+                    case TxnOperation.GetRange get -> collectIfSingle(get.read().range(), keys);
+                    case TxnOperation.DeleteRange delete -> collectDeleted(delete.range(), keys);
+                    case TxnOperation.Nested nested -> collect(nested.txn(), keys);
+                    case TxnOperation.Append _, TxnOperation.Unlock _ -> {}
                 }
             }
         }

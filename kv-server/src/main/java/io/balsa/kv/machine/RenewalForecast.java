@@ -3,6 +3,7 @@ package io.balsa.kv.machine;
 import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
+import io.balsa.kv.HistoryCommand;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
@@ -113,25 +114,39 @@ public final class RenewalForecast {
         }
         Command inner = command.unwrapped();
         Credential caller = command instanceof Command.Authenticated by ? by.caller() : Credential.ANONYMOUS;
-        if (inner instanceof Command.Txn txn) {
-            noteReleases(txn);
-        }
         if (inner.isRenewal() && CommandCodec.idempotencyKey(encoded) != null) {
             return null; // The outcome may be that of another command.
-        } else if (inner instanceof LeaseCommand.KeepAlive renewal) {
-            return renew(command, caller, renewal);
-        } else if (inner instanceof LeaseCommand.KeepAliveAll renewals) {
-            return isPermitted.test(command) ? renewAll(caller, renewals) : null;
-        } else if (inner instanceof LeaseCommand.Elapsed elapsed) {
-            boolean hasBegun = !pending.isEmpty() && isApplied(examinedIndex - 1);
-            clock += hasBegun ? 0 : elapsed.millis();
-        } else if (inner instanceof LeaseCommand.Revoke revoke) {
-            noteRevocation(revoke.lease());
-        } else if (inner instanceof LeaseCommand.StepDown stepDown) {
-            change(stepDown.fence()).revokeIndex = examinedIndex;
-        } else if (inner instanceof AccessCommand) {
-            accessChangeIndex = examinedIndex;
-        } else if (command instanceof Command.Authenticated by) {
+        }
+        switch (inner) {
+            case LeaseCommand.KeepAlive renewal -> {
+                return renew(command, caller, renewal);
+            }
+            case LeaseCommand.KeepAliveAll renewals -> {
+                return isPermitted.test(command) ? renewAll(caller, renewals) : null;
+            }
+            case LeaseCommand.Elapsed elapsed -> {
+                boolean hasBegun = !pending.isEmpty() && isApplied(examinedIndex - 1);
+                clock += hasBegun ? 0 : elapsed.millis();
+            }
+            case LeaseCommand.Revoke revoke -> noteRevocation(revoke.lease());
+            case LeaseCommand.StepDown stepDown -> change(stepDown.fence()).revokeIndex = examinedIndex;
+            case AccessCommand _ -> accessChangeIndex = examinedIndex;
+            case Command.Txn txn -> noteReleases(txn);
+            case Command.Put _,
+                    Command.Delete _,
+                    Command.DeleteRange _,
+                    Command.Idempotent _,
+                    Command.Sequenced _,
+                    Command.Append _,
+                    Command.Fenced _,
+                    Command.WithLease _,
+                    Command.Authenticated _,
+                    LeaseCommand.Grant _,
+                    LeaseCommand.GrantEtcd _,
+                    LeaseCommand.Acquire _,
+                    HistoryCommand _ -> {}
+        }
+        if (command instanceof Command.Authenticated by) {
             noteAttachments(by.command(), caller);
         }
         return null;
@@ -193,26 +208,36 @@ public final class RenewalForecast {
     }
 
     private void noteAttachments(Command command, Credential caller) {
-        if (command instanceof Command.Idempotent idempotent) {
-            noteAttachments(idempotent.command(), caller);
-        } else if (command instanceof Command.Sequenced sequenced) {
-            noteAttachments(sequenced.command(), caller);
-        } else if (command instanceof Command.Fenced fenced) {
-            noteAttachments(fenced.command(), caller);
-        } else if (command instanceof Command.WithLease put) {
-            noteAttachment(put.lease(), caller);
-        } else if (command instanceof Command.Txn txn) {
-            txn.operations().forEach(operation -> {
-                if (operation instanceof TxnOperation.Put put) {
-                    noteAttachment(put.lease(), caller);
-                } else if (operation instanceof TxnOperation.Update update && update.lease() != null) {
-                    noteAttachment(update.lease(), caller);
-                } else if (operation instanceof TxnOperation.Append append) {
-                    noteAttachment(append.lease(), caller);
-                } else if (operation instanceof TxnOperation.Nested nested) {
-                    noteAttachments(nested.txn(), caller);
-                }
-            });
+        switch (command) {
+            case Command.Idempotent idempotent -> noteAttachments(idempotent.command(), caller);
+            case Command.Sequenced sequenced -> noteAttachments(sequenced.command(), caller);
+            case Command.Fenced fenced -> noteAttachments(fenced.command(), caller);
+            case Command.WithLease put -> noteAttachment(put.lease(), caller);
+            case Command.Txn txn -> txn.operations().forEach(operation -> noteAttachments(operation, caller));
+            case Command.Put _,
+                    Command.Delete _,
+                    Command.DeleteRange _,
+                    Command.Append _,
+                    Command.Authenticated _,
+                    LeaseCommand _,
+                    AccessCommand _,
+                    HistoryCommand _ -> {}
+        }
+    }
+
+    private void noteAttachments(TxnOperation operation, Credential caller) {
+        switch (operation) {
+            case TxnOperation.Put put -> noteAttachment(put.lease(), caller);
+            case TxnOperation.Update update when update.lease() != null -> noteAttachment(update.lease(), caller);
+            case TxnOperation.Append append -> noteAttachment(append.lease(), caller);
+            case TxnOperation.Nested nested -> noteAttachments(nested.txn(), caller);
+            case TxnOperation.Delete _,
+                    TxnOperation.Get _,
+                    TxnOperation.Increment _,
+                    TxnOperation.Update _,
+                    TxnOperation.Unlock _,
+                    TxnOperation.GetRange _,
+                    TxnOperation.DeleteRange _ -> {}
         }
     }
 

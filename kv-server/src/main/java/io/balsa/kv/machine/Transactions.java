@@ -81,7 +81,7 @@ final class Transactions {
     }
 
     /** The uncommitted changes of a transaction. An operation throws {@link RejectedException} to abort them all. */
-    private final class Draft implements TxnOperation.Handler<TxnResult> {
+    private final class Draft {
         /** The new state of each changed key; null for a deleted key. */
         private final Map<Key, @Nullable KeyValue> changed = new TreeMap<>();
 
@@ -108,7 +108,7 @@ final class Transactions {
             }
             List<TxnResult> results = new ArrayList<>();
             for (TxnOperation operation : succeeded ? txn.then() : txn.otherwise()) {
-                results.add(operation.accept(this));
+                results.add(execute(operation));
             }
             return new TxnResult.Nested(succeeded, List.copyOf(results));
         }
@@ -140,21 +140,29 @@ final class Transactions {
             return !found.isEmpty() || condition.holds(null);
         }
 
-        @Override
-        public TxnResult onNested(TxnOperation.Nested nested) {
-            return run(nested.txn());
+        private TxnResult execute(TxnOperation operation) {
+            return switch (operation) {
+                case TxnOperation.Put put -> put(put);
+                case TxnOperation.Delete delete -> delete(delete);
+                case TxnOperation.Get get -> get(get);
+                case TxnOperation.Increment increment -> increment(increment);
+                case TxnOperation.Update update -> update(update);
+                case TxnOperation.Append append -> append(append);
+                case TxnOperation.Unlock unlock -> unlock(unlock);
+                case TxnOperation.GetRange get -> getRange(get);
+                case TxnOperation.DeleteRange delete -> deleteRange(delete);
+                case TxnOperation.Nested(Command.Txn txn) -> run(txn);
+            };
         }
 
-        @Override
-        public TxnResult onPut(TxnOperation.Put put) {
+        private TxnResult put(TxnOperation.Put put) {
             KeyValue before = findMetadata(put.key());
             rejectIf(put.lease() == 0 ? null : keys.checkLease(put.lease(), put.key(), before));
             KeyValue next = write(put.key(), before, put.value(), put.lease());
             return new TxnResult.Written(next.version(), next.createRevision());
         }
 
-        @Override
-        public TxnResult onUpdate(TxnOperation.Update update) {
+        private TxnResult update(TxnOperation.Update update) {
             Key key = update.key();
             ByteBuffer value = update.value();
             Long lease = update.lease();
@@ -174,8 +182,7 @@ final class Transactions {
             return new TxnResult.Updated(update.returnPrevious() && before != null ? countInResult(before) : null);
         }
 
-        @Override
-        public TxnResult onAppend(TxnOperation.Append append) {
+        private TxnResult append(TxnOperation.Append append) {
             long next = revision.next();
             Key key = append.append().keyAt(next);
             long ttlMillis = append.ttlMillis();
@@ -198,8 +205,7 @@ final class Transactions {
             return new TxnResult.Written(1, next);
         }
 
-        @Override
-        public TxnResult onUnlock(TxnOperation.Unlock unlock) {
+        private TxnResult unlock(TxnOperation.Unlock unlock) {
             StoredLease lease = leases.find(unlock.fence());
             StoredLease.QueueEntry entry = lease == null ? null : lease.queueEntry();
             if (entry == null || !entry.name().equals(unlock.name())) {
@@ -222,8 +228,7 @@ final class Transactions {
             }
         }
 
-        @Override
-        public TxnResult onDelete(TxnOperation.Delete delete) {
+        private TxnResult delete(TxnOperation.Delete delete) {
             if (findMetadata(delete.key()) == null) {
                 return new TxnResult.Deleted(0);
             }
@@ -231,8 +236,7 @@ final class Transactions {
             return new TxnResult.Deleted(1);
         }
 
-        @Override
-        public TxnResult onDeleteRange(TxnOperation.DeleteRange delete) {
+        private TxnResult deleteRange(TxnOperation.DeleteRange delete) {
             List<KeyValue> found = list(delete.range(), Long.MAX_VALUE);
             List<KeyValue> previous = new ArrayList<>();
             for (KeyValue item : found) {
@@ -244,16 +248,14 @@ final class Transactions {
             return new TxnResult.Range(found.size(), false, List.copyOf(previous));
         }
 
-        @Override
-        public TxnResult onGet(TxnOperation.Get get) {
+        private TxnResult get(TxnOperation.Get get) {
             KeyValue found = find(get.key());
             addResultBytes(
                     found == null ? 0 : get.key().length() + found.value().remaining());
             return new TxnResult.Found(found);
         }
 
-        @Override
-        public TxnResult onGetRange(TxnOperation.GetRange get) {
+        private TxnResult getRange(TxnOperation.GetRange get) {
             RangeRead read = get.read();
             boolean isPast = read.revision() != 0;
             Outcome unavailable = isPast ? ranges.unavailable(read.revision()) : null;
@@ -283,8 +285,7 @@ final class Transactions {
             return new TxnResult.Range(found.size(), more, List.copyOf(items));
         }
 
-        @Override
-        public TxnResult onIncrement(TxnOperation.Increment increment) {
+        private TxnResult increment(TxnOperation.Increment increment) {
             Key key = increment.key();
             KeyValue before = find(key);
             OptionalLong number = before == null ? OptionalLong.of(0) : Counter.read(before.value());

@@ -46,9 +46,11 @@ final class HeldWrites {
      * leader cannot switch the command version yet.
      */
     static boolean isAwaitingLeader(Proposal proposal) {
-        return proposal instanceof Proposal.Transferring
-                || proposal instanceof Proposal.Rejected
-                || (proposal instanceof Proposal.NotLeader notLeader && notLeader.leader() == null);
+        return switch (proposal) {
+            case Proposal.Transferring _, Proposal.Rejected _ -> true;
+            case Proposal.NotLeader notLeader -> notLeader.leader() == null;
+            case Proposal.Accepted _, Proposal.Busy _, Proposal.UnsupportedByMember _, Proposal.Unconfirmed _ -> false;
+        };
     }
 
     void add(ByteBuffer command, long tick, int timeoutTicks, Consumer<WriteResult> reply) {

@@ -164,13 +164,12 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
     }
 
     private static Refusal refusal(Proposal proposal) {
-        if (proposal instanceof Proposal.NotLeader notLeader) {
-            return notLeader.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
-        }
-        if (proposal instanceof Proposal.UnsupportedByMember) {
-            return Refusal.NOT_KNOWN_TO_ALL;
-        }
-        return proposal instanceof Proposal.Transferring ? Refusal.TRANSFERRING : Refusal.BUSY;
+        return switch (proposal) {
+            case Proposal.NotLeader notLeader -> notLeader.leader() == null ? Refusal.NO_LEADER : Refusal.NOT_LEADER;
+            case Proposal.UnsupportedByMember _ -> Refusal.NOT_KNOWN_TO_ALL;
+            case Proposal.Transferring _ -> Refusal.TRANSFERRING;
+            case Proposal.Accepted _, Proposal.Busy _, Proposal.Unconfirmed _, Proposal.Rejected _ -> Refusal.BUSY;
+        };
     }
 
     public void change(MembershipChange change, long expectedRevision, int timeoutTicks, Consumer<ChangeResult> reply) {
@@ -182,15 +181,18 @@ public final class WriteAdmission implements IdempotentWrites.Listener {
     }
 
     private void changeDecided(Proposal proposal, long deadlineTick, Consumer<ChangeResult> reply) {
-        if (proposal instanceof Proposal.Accepted accepted) {
-            writes.add(
-                    accepted.id(), nanoClock.getAsLong(), deadlineTick, result -> reply.accept(changeResult(result)));
-        } else if (proposal instanceof Proposal.Unconfirmed unconfirmed) {
-            changes.add(unconfirmed, deadlineTick, reply);
-        } else if (proposal instanceof Proposal.Rejected rejected) {
-            reply.accept(new ChangeResult.Rejected(rejected, raft.leader(), raft.currentTerm()));
-        } else {
-            rejectChange(refusal(proposal), reply);
+        switch (proposal) {
+            case Proposal.Accepted accepted ->
+                writes.add(
+                        accepted.id(),
+                        nanoClock.getAsLong(),
+                        deadlineTick,
+                        result -> reply.accept(changeResult(result)));
+            case Proposal.Unconfirmed unconfirmed -> changes.add(unconfirmed, deadlineTick, reply);
+            case Proposal.Rejected rejected ->
+                reply.accept(new ChangeResult.Rejected(rejected, raft.leader(), raft.currentTerm()));
+            case Proposal.NotLeader _, Proposal.Transferring _, Proposal.Busy _, Proposal.UnsupportedByMember _ ->
+                rejectChange(refusal(proposal), reply);
         }
     }
 

@@ -50,20 +50,26 @@ final class ChangeCall extends Call<ChangeResult> {
     }
 
     private static void writeChange(DataOutputStream out, MembershipChange change) throws IOException {
-        if (change instanceof MembershipChange.Add add) {
-            out.writeByte(ADD);
-            out.writeInt(add.learner().id().value());
-            out.writeBoolean(add.learner().role() == Member.Role.JOINING);
-            out.writeUTF(add.learner().directoryId());
-            out.writeUTF(add.learner().address());
-        } else if (change instanceof MembershipChange.Remove remove) {
-            out.writeByte(REMOVE);
-            out.writeInt(remove.server().value());
-        } else if (change instanceof MembershipChange.Promote promote) {
-            out.writeByte(PROMOTE);
-            out.writeInt(promote.server().value());
-        } else {
-            throw new IllegalArgumentException(change + " cannot be forwarded");
+        switch (change) {
+            case MembershipChange.Add add -> {
+                out.writeByte(ADD);
+                out.writeInt(add.learner().id().value());
+                out.writeBoolean(add.learner().role() == Member.Role.JOINING);
+                out.writeUTF(add.learner().directoryId());
+                out.writeUTF(add.learner().address());
+            }
+            case MembershipChange.Remove remove -> {
+                out.writeByte(REMOVE);
+                out.writeInt(remove.server().value());
+            }
+            case MembershipChange.Promote promote -> {
+                out.writeByte(PROMOTE);
+                out.writeInt(promote.server().value());
+            }
+            case MembershipChange.ChangeAddress _,
+                    MembershipChange.RequireCommandVersion _,
+                    MembershipChange.AssignClusterUuid _ ->
+                throw new IllegalArgumentException(change + " cannot be forwarded");
         }
     }
 
@@ -90,21 +96,26 @@ final class ChangeCall extends Call<ChangeResult> {
 
     static byte[] encode(ChangeResult result) {
         return Fields.encode(out -> {
-            if (result instanceof ChangeResult.Changed changed) {
-                Fields.writeHead(out, CHANGED, changed.leader(), changed.term());
-                out.writeLong(changed.membership().revision());
-                Fields.writeBytes(out, MembershipCodec.encode(changed.membership()));
-            } else if (result instanceof ChangeResult.Rejected rejected) {
-                Fields.writeHead(out, REJECTED, rejected.leader(), rejected.term());
-                out.writeUTF(rejected.proposal().reason().name());
-                out.writeUTF(rejected.proposal().detail());
-                out.writeLong(rejected.proposal().revision());
-            } else if (result instanceof ChangeResult.NotApplied refused) {
-                Fields.writeHead(out, NOT_APPLIED, refused.leader(), refused.term());
-                out.writeUTF(refused.reason().name());
-            } else if (result instanceof ChangeResult.Unknown unknown) {
-                Fields.writeHead(out, UNKNOWN, unknown.leader(), unknown.term());
-                out.writeUTF(unknown.reason().name());
+            switch (result) {
+                case ChangeResult.Changed changed -> {
+                    Fields.writeHead(out, CHANGED, changed.leader(), changed.term());
+                    out.writeLong(changed.membership().revision());
+                    Fields.writeBytes(out, MembershipCodec.encode(changed.membership()));
+                }
+                case ChangeResult.Rejected rejected -> {
+                    Fields.writeHead(out, REJECTED, rejected.leader(), rejected.term());
+                    out.writeUTF(rejected.proposal().reason().name());
+                    out.writeUTF(rejected.proposal().detail());
+                    out.writeLong(rejected.proposal().revision());
+                }
+                case ChangeResult.NotApplied refused -> {
+                    Fields.writeHead(out, NOT_APPLIED, refused.leader(), refused.term());
+                    out.writeUTF(refused.reason().name());
+                }
+                case ChangeResult.Unknown unknown -> {
+                    Fields.writeHead(out, UNKNOWN, unknown.leader(), unknown.term());
+                    out.writeUTF(unknown.reason().name());
+                }
             }
         });
     }

@@ -1,6 +1,9 @@
 package io.balsa.peer.forward;
 
+import io.balsa.kv.AccessCommand;
 import io.balsa.kv.Command;
+import io.balsa.kv.HistoryCommand;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Outcome;
 import io.balsa.kv.Query;
@@ -68,14 +71,21 @@ final class WriteCall extends Call<WriteResult> {
     }
 
     private static int returnedBytesMax(Command command) {
-        if (command instanceof Command.Put put) {
-            return put.returnPrevious() ? VALUE_BYTES_MAX : 0;
-        } else if (command instanceof Command.Delete delete) {
-            return delete.returnPrevious() ? VALUE_BYTES_MAX : 0;
-        } else if (command instanceof Command.Txn txn) {
-            return Math.max(returnedBytesMax(txn.then()), returnedBytesMax(txn.otherwise()));
-        }
-        return 0;
+        return switch (command) {
+            case Command.Put put -> put.returnPrevious() ? VALUE_BYTES_MAX : 0;
+            case Command.Delete delete -> delete.returnPrevious() ? VALUE_BYTES_MAX : 0;
+            case Command.Txn txn -> Math.max(returnedBytesMax(txn.then()), returnedBytesMax(txn.otherwise()));
+            case Command.DeleteRange _,
+                    Command.Idempotent _,
+                    Command.Sequenced _,
+                    Command.Append _,
+                    Command.Fenced _,
+                    Command.WithLease _,
+                    Command.Authenticated _,
+                    LeaseCommand _,
+                    AccessCommand _,
+                    HistoryCommand _ -> 0;
+        };
     }
 
     private static int returnedBytesMax(List<TxnOperation> branch) {

@@ -39,28 +39,31 @@ final class WriteResultCodec {
     static byte[] encode(WriteResult result) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            if (result instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.Denied denied) {
-                out.writeByte(DENIED);
-                out.writeLong(applied.index());
-                out.writeLong(applied.term());
-                out.writeLong(denied.revision());
-                out.writeBoolean(denied.authenticated());
-            } else if (result instanceof WriteResult.Applied applied
-                    && applied.outcome() instanceof Outcome.AccessChanged changed) {
-                out.writeByte(ACCESS_CHANGED);
-                out.writeLong(applied.index());
-                out.writeLong(applied.term());
-                out.writeLong(changed.revision());
-                out.writeUTF(changed.result().name());
-            } else if (result instanceof WriteResult.Applied applied) {
-                out.writeByte(APPLIED);
-                out.writeLong(applied.index());
-                out.writeLong(applied.term());
-                out.write(OutcomeCodec.toBytes(applied.outcome()));
-            } else if (result instanceof WriteResult.NotApplied refused) {
-                refusal(out, NOT_APPLIED, refused.reason(), refused.leader(), refused.term());
-            } else if (result instanceof WriteResult.Unknown unknown) {
-                refusal(out, UNKNOWN, unknown.reason(), unknown.leader(), unknown.term());
+            switch (result) {
+                case WriteResult.Applied(Outcome.Denied denied, long index, long term) -> {
+                    out.writeByte(DENIED);
+                    out.writeLong(index);
+                    out.writeLong(term);
+                    out.writeLong(denied.revision());
+                    out.writeBoolean(denied.authenticated());
+                }
+                case WriteResult.Applied(Outcome.AccessChanged changed, long index, long term) -> {
+                    out.writeByte(ACCESS_CHANGED);
+                    out.writeLong(index);
+                    out.writeLong(term);
+                    out.writeLong(changed.revision());
+                    out.writeUTF(changed.result().name());
+                }
+                case WriteResult.Applied(Outcome outcome, long index, long term) -> {
+                    out.writeByte(APPLIED);
+                    out.writeLong(index);
+                    out.writeLong(term);
+                    out.write(OutcomeCodec.toBytes(outcome));
+                }
+                case WriteResult.NotApplied refused ->
+                    refusal(out, NOT_APPLIED, refused.reason(), refused.leader(), refused.term());
+                case WriteResult.Unknown unknown ->
+                    refusal(out, UNKNOWN, unknown.reason(), unknown.leader(), unknown.term());
             }
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);

@@ -6,7 +6,6 @@ import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.LogEntry;
 import io.balsa.raft.Message;
-import io.balsa.raft.NodeId;
 import io.netty.buffer.ByteBuf;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -76,19 +75,28 @@ final class MessageCodec {
      * Returns the size of the message's frame including its prefix, or an upper bound for small fixed-size messages.
      */
     static int frameBytesMax(Message message) {
-        if (message instanceof Message.InstallSnapshot install) {
-            int dataBytes = install.data().remaining();
-            Check.that(dataBytes > 0 && dataBytes <= CHUNK_BYTES_MAX, "invalid chunk size of %d bytes", dataBytes);
-            return Frame.HEADER_BYTES + INSTALL_SNAPSHOT_BYTES + dataBytes;
-        }
-        if (message instanceof Message.LogLost notice) {
-            return Frame.HEADER_BYTES
-                    + SMALL_BODY_BYTES_MAX
-                    + notice.directoryId().length();
-        }
-        if (!(message instanceof Message.AppendEntries append)) {
-            return Frame.HEADER_BYTES + SMALL_BODY_BYTES_MAX;
-        }
+        return switch (message) {
+            case Message.AppendEntries append -> appendFrameBytes(append);
+            case Message.InstallSnapshot install -> {
+                int dataBytes = install.data().remaining();
+                Check.that(dataBytes > 0 && dataBytes <= CHUNK_BYTES_MAX, "invalid chunk size of %d bytes", dataBytes);
+                yield Frame.HEADER_BYTES + INSTALL_SNAPSHOT_BYTES + dataBytes;
+            }
+            case Message.LogLost notice ->
+                Frame.HEADER_BYTES + SMALL_BODY_BYTES_MAX + notice.directoryId().length();
+            case Message.PreVote _,
+                    Message.PreVoteReply _,
+                    Message.RequestVote _,
+                    Message.RequestVoteReply _,
+                    Message.AppendEntriesReply _,
+                    Message.InstallSnapshotReply _,
+                    Message.ReadIndex _,
+                    Message.ReadIndexReply _,
+                    Message.TimeoutNow _ -> Frame.HEADER_BYTES + SMALL_BODY_BYTES_MAX;
+        };
+    }
+
+    private static int appendFrameBytes(Message.AppendEntries append) {
         long bytes = Frame.HEADER_BYTES + APPEND_ENTRIES_BYTES;
         for (LogEntry entry : append.entries()) {
             bytes += ENTRY_BYTES + entry.command().remaining();
@@ -105,7 +113,7 @@ final class MessageCodec {
 
     /** Appends the message's frame to {@code out}, which must have capacity for {@link #frameBytesMax} bytes. */
     static void encode(Envelope envelope, ByteBuf out) {
-        envelope.message().deliverTo(new Encoder(out), envelope.from());
+        new Encoder(out).write(envelope.message());
     }
 
     /**
@@ -254,46 +262,55 @@ final class MessageCodec {
         return message.getClass().getSimpleName();
     }
 
-    /** Encodes each message type in its own method, so that a new type does not compile without an encoding. */
-    private static final class Encoder implements Message.Handler {
-        private final ByteBuf out;
-
-        Encoder(ByteBuf out) {
-            this.out = out;
-        }
-
-        @Override
-        public void onPreVote(NodeId from, Message.PreVote request) {
-            int start = begin(PRE_VOTE, request);
-            entryId(request.lastLog());
+    /** Appends the frames of messages to a buffer. */
+    private record Encoder(ByteBuf out) {
+        void write(Message message) {
+            int start = Frame.begin(out, kind(message));
+            out.writeLong(message.term());
+            switch (message) {
+                case Message.PreVote request -> entryId(request.lastLog());
+                case Message.PreVoteReply reply -> out.writeBoolean(reply.voteGranted());
+                case Message.RequestVote request -> {
+                    entryId(request.lastLog());
+                    out.writeBoolean(request.leaderTransfer());
+                }
+                case Message.RequestVoteReply reply -> out.writeBoolean(reply.voteGranted());
+                case Message.AppendEntries request -> appendEntries(request);
+                case Message.AppendEntriesReply reply -> appendEntriesReply(reply);
+                case Message.InstallSnapshot request -> installSnapshot(request);
+                case Message.InstallSnapshotReply reply -> {
+                    out.writeLong(reply.transfer()).writeBoolean(reply.accepted());
+                    out.writeLong(reply.offset()).writeLong(reply.matchIndex());
+                }
+                case Message.ReadIndex request -> out.writeLong(request.id());
+                case Message.ReadIndexReply reply -> out.writeLong(reply.id()).writeLong(reply.readIndex());
+                case Message.TimeoutNow _ -> {}
+                case Message.LogLost notice -> {
+                    byte[] directoryId = notice.directoryId().getBytes(StandardCharsets.ISO_8859_1);
+                    out.writeLong(notice.index()).writeShort(directoryId.length).writeBytes(directoryId);
+                }
+            }
             Frame.end(out, start);
         }
 
-        @Override
-        public void onPreVoteReply(NodeId from, Message.PreVoteReply reply) {
-            int start = begin(PRE_VOTE_REPLY, reply);
-            out.writeBoolean(reply.voteGranted());
-            Frame.end(out, start);
+        private static byte kind(Message message) {
+            return switch (message) {
+                case Message.PreVote _ -> PRE_VOTE;
+                case Message.PreVoteReply _ -> PRE_VOTE_REPLY;
+                case Message.RequestVote _ -> REQUEST_VOTE;
+                case Message.RequestVoteReply _ -> REQUEST_VOTE_REPLY;
+                case Message.AppendEntries _ -> APPEND_ENTRIES;
+                case Message.AppendEntriesReply _ -> APPEND_ENTRIES_REPLY;
+                case Message.InstallSnapshot _ -> INSTALL_SNAPSHOT;
+                case Message.InstallSnapshotReply _ -> INSTALL_SNAPSHOT_REPLY;
+                case Message.ReadIndex _ -> READ_INDEX;
+                case Message.ReadIndexReply _ -> READ_INDEX_REPLY;
+                case Message.TimeoutNow _ -> TIMEOUT_NOW;
+                case Message.LogLost _ -> LOG_LOST;
+            };
         }
 
-        @Override
-        public void onRequestVote(NodeId from, Message.RequestVote request) {
-            int start = begin(REQUEST_VOTE, request);
-            entryId(request.lastLog());
-            out.writeBoolean(request.leaderTransfer());
-            Frame.end(out, start);
-        }
-
-        @Override
-        public void onRequestVoteReply(NodeId from, Message.RequestVoteReply reply) {
-            int start = begin(REQUEST_VOTE_REPLY, reply);
-            out.writeBoolean(reply.voteGranted());
-            Frame.end(out, start);
-        }
-
-        @Override
-        public void onAppendEntries(NodeId from, Message.AppendEntries request) {
-            int start = begin(APPEND_ENTRIES, request);
+        private void appendEntries(Message.AppendEntries request) {
             entryId(request.prevLog());
             out.writeLong(request.leaderCommit()).writeLong(request.round()).writeLong(request.hashRequestIndex());
             digest(request.majorityDigest());
@@ -305,68 +322,20 @@ final class MessageCodec {
                 out.writeInt(entry.command().remaining());
                 out.writeBytes(entry.command().duplicate());
             }
-            Frame.end(out, start);
         }
 
-        @Override
-        public void onAppendEntriesReply(NodeId from, Message.AppendEntriesReply reply) {
-            int start = begin(APPEND_ENTRIES_REPLY, reply);
+        private void appendEntriesReply(Message.AppendEntriesReply reply) {
             out.writeBoolean(reply.success()).writeLong(reply.matchIndex()).writeLong(reply.rejectedIndex());
             entryId(reply.hint());
             out.writeLong(reply.round()).writeLong(reply.leaseGrantNanos());
             digest(reply.digest());
-            Frame.end(out, start);
         }
 
-        @Override
-        public void onInstallSnapshot(NodeId from, Message.InstallSnapshot request) {
-            int start = begin(INSTALL_SNAPSHOT, request);
+        private void installSnapshot(Message.InstallSnapshot request) {
             out.writeLong(request.transfer());
             entryId(request.lastIncluded());
             out.writeLong(request.offset()).writeBoolean(request.done());
             out.writeBytes(request.data().duplicate());
-            Frame.end(out, start);
-        }
-
-        @Override
-        public void onInstallSnapshotReply(NodeId from, Message.InstallSnapshotReply reply) {
-            int start = begin(INSTALL_SNAPSHOT_REPLY, reply);
-            out.writeLong(reply.transfer()).writeBoolean(reply.accepted());
-            out.writeLong(reply.offset()).writeLong(reply.matchIndex());
-            Frame.end(out, start);
-        }
-
-        @Override
-        public void onReadIndex(NodeId from, Message.ReadIndex request) {
-            int start = begin(READ_INDEX, request);
-            out.writeLong(request.id());
-            Frame.end(out, start);
-        }
-
-        @Override
-        public void onReadIndexReply(NodeId from, Message.ReadIndexReply reply) {
-            int start = begin(READ_INDEX_REPLY, reply);
-            out.writeLong(reply.id()).writeLong(reply.readIndex());
-            Frame.end(out, start);
-        }
-
-        @Override
-        public void onTimeoutNow(NodeId from, Message.TimeoutNow request) {
-            Frame.end(out, begin(TIMEOUT_NOW, request));
-        }
-
-        @Override
-        public void onLogLost(NodeId from, Message.LogLost notice) {
-            int start = begin(LOG_LOST, notice);
-            byte[] directoryId = notice.directoryId().getBytes(StandardCharsets.ISO_8859_1);
-            out.writeLong(notice.index()).writeShort(directoryId.length).writeBytes(directoryId);
-            Frame.end(out, start);
-        }
-
-        private int begin(byte kind, Message message) {
-            int start = Frame.begin(out, kind);
-            out.writeLong(message.term());
-            return start;
         }
 
         private void digest(Digest digest) {

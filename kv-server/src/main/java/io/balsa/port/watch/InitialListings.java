@@ -119,16 +119,37 @@ final class InitialListings {
             watch.revision = page.revision();
         }
         watch.lastKey = null;
-        if (page instanceof QueryResult.Page items) {
-            items.items().forEach(item -> deliver(watch, item));
-            watch.lastKey = items.last();
-        } else if (page instanceof QueryResult.One one && one.keyValue() != null) {
-            deliver(watch, one.keyValue());
-        } else if (page instanceof QueryResult.Lock lock && lock.holder() != null) {
-            deliver(watch, lock.holder(), page.revision());
-        } else if (page instanceof QueryResult.Locks locks) {
-            locks.holders().forEach(holder -> deliver(watch, holder, page.revision()));
-            watch.lastKey = locks.last() == null ? null : locks.last().toBytes();
+        switch (page) {
+            case QueryResult.Page items -> {
+                items.items().forEach(item -> deliver(watch, item));
+                watch.lastKey = items.last();
+            }
+            case QueryResult.One one when one.keyValue() != null -> deliver(watch, one.keyValue());
+            case QueryResult.Lock lock when lock.holder() != null -> deliver(watch, lock.holder(), page.revision());
+            case QueryResult.Locks locks -> {
+                locks.holders().forEach(holder -> deliver(watch, holder, page.revision()));
+                watch.lastKey = locks.last() == null ? null : locks.last().toBytes();
+            }
+            case QueryResult.One _,
+                    QueryResult.Since _,
+                    QueryResult.Evicted _,
+                    QueryResult.Lease _,
+                    QueryResult.Leases _,
+                    QueryResult.Lock _,
+                    QueryResult.QueueEntry _,
+                    QueryResult.Denied _,
+                    QueryResult.Allowed _,
+                    QueryResult.AccessSnapshot _,
+                    QueryResult.Count _,
+                    QueryResult.At _,
+                    QueryResult.Versions _,
+                    QueryResult.Changes _,
+                    QueryResult.History _,
+                    QueryResult.Timed _,
+                    QueryResult.TimeUnknown _,
+                    QueryResult.NoHistory _,
+                    QueryResult.EarlierAttempt _,
+                    QueryResult.DiscardsHistory _ -> {}
         }
         if (watch.lastKey == null) {
             watch.selector++;

@@ -189,48 +189,58 @@ final class ModelAccess {
     }
 
     private static void collectRequirements(Command command, List<Requirement> requirements, List<Long> leases) {
-        if (command instanceof Command.Put put) {
-            requirements.add(requirement(KeyRange.of(put.key()), Role.Permission.WRITE));
-            if (put.returnPrevious()) {
-                requirements.add(requirement(KeyRange.of(put.key()), Role.Permission.READ));
+        switch (command) {
+            case Command.Put put -> {
+                requirements.add(requirement(KeyRange.of(put.key()), Role.Permission.WRITE));
+                if (put.returnPrevious()) {
+                    requirements.add(requirement(KeyRange.of(put.key()), Role.Permission.READ));
+                }
             }
-        } else if (command instanceof Command.Delete delete) {
-            requirements.add(requirement(KeyRange.of(delete.key()), Role.Permission.WRITE));
-            if (delete.returnPrevious()) {
-                requirements.add(requirement(KeyRange.of(delete.key()), Role.Permission.READ));
+            case Command.Delete delete -> {
+                requirements.add(requirement(KeyRange.of(delete.key()), Role.Permission.WRITE));
+                if (delete.returnPrevious()) {
+                    requirements.add(requirement(KeyRange.of(delete.key()), Role.Permission.READ));
+                }
             }
-        } else if (command instanceof Command.DeleteRange delete) {
-            requirements.add(requirement(delete.range(), Role.Permission.WRITE));
-        } else if (command instanceof Command.Append append) {
-            requirements.add(requirement(KeyRange.ofPrefix(append.prefix().toBytes()), Role.Permission.WRITE));
-        } else if (command instanceof Command.WithLease attached) {
-            leases.add(attached.lease());
-            collectRequirements(attached.command(), requirements, leases);
-        } else if (command instanceof Command.Fenced fenced) {
-            KeyRange name = KeyRange.of(fenced.name());
-            boolean releases = fenced.command() instanceof LeaseCommand.Revoke;
-            requirements.add(
-                    releases
-                            ? requirement(name, Role.Permission.LOCK)
-                            : requirement(name, Role.Permission.READ, Role.Permission.LOCK));
-            collectRequirements(fenced.command(), requirements, leases);
-        } else if (command instanceof Command.Txn txn) {
-            txn.conditions()
-                    .forEach(condition -> requirements.add(
-                            condition instanceof TxnCondition.OnLock
-                                    ? requirement(condition.range(), Role.Permission.READ, Role.Permission.LOCK)
-                                    : requirement(condition.range(), Role.Permission.READ)));
-            txn.then().forEach(operation -> collectRequirements(operation, requirements, leases));
-            txn.otherwise().forEach(operation -> collectRequirements(operation, requirements, leases));
-        } else if (command instanceof LeaseCommand.Acquire acquire) {
-            requirements.add(requirement(KeyRange.of(acquire.name()), Role.Permission.LOCK));
-        } else if (command instanceof LeaseCommand.StepDown request) {
-            requirements.add(requirement(KeyRange.of(request.name()), Role.Permission.LOCK));
-            leases.add(request.fence());
-        } else if (command instanceof LeaseCommand.Revoke end) {
-            leases.add(end.lease());
-        } else if (command instanceof LeaseCommand.KeepAlive keepAlive) {
-            leases.add(keepAlive.lease());
+            case Command.DeleteRange delete -> requirements.add(requirement(delete.range(), Role.Permission.WRITE));
+            case Command.Append append ->
+                requirements.add(requirement(KeyRange.ofPrefix(append.prefix().toBytes()), Role.Permission.WRITE));
+            case Command.WithLease attached -> {
+                leases.add(attached.lease());
+                collectRequirements(attached.command(), requirements, leases);
+            }
+            case Command.Fenced fenced -> {
+                KeyRange name = KeyRange.of(fenced.name());
+                boolean releases = fenced.command() instanceof LeaseCommand.Revoke;
+                requirements.add(
+                        releases
+                                ? requirement(name, Role.Permission.LOCK)
+                                : requirement(name, Role.Permission.READ, Role.Permission.LOCK));
+                collectRequirements(fenced.command(), requirements, leases);
+            }
+            case Command.Txn txn -> {
+                txn.conditions()
+                        .forEach(condition -> requirements.add(
+                                condition instanceof TxnCondition.OnLock
+                                        ? requirement(condition.range(), Role.Permission.READ, Role.Permission.LOCK)
+                                        : requirement(condition.range(), Role.Permission.READ)));
+                txn.then().forEach(operation -> collectRequirements(operation, requirements, leases));
+                txn.otherwise().forEach(operation -> collectRequirements(operation, requirements, leases));
+            }
+            case LeaseCommand.Acquire acquire ->
+                requirements.add(requirement(KeyRange.of(acquire.name()), Role.Permission.LOCK));
+            case LeaseCommand.StepDown request -> {
+                requirements.add(requirement(KeyRange.of(request.name()), Role.Permission.LOCK));
+                leases.add(request.fence());
+            }
+            case LeaseCommand.Revoke end -> leases.add(end.lease());
+            case LeaseCommand.KeepAlive keepAlive -> leases.add(keepAlive.lease());
+            case Command.Idempotent _,
+                    Command.Sequenced _,
+                    Command.Authenticated _,
+                    LeaseCommand _,
+                    AccessCommand _,
+                    HistoryCommand _ -> {}
         }
     }
 

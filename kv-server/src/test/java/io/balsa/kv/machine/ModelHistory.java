@@ -88,22 +88,33 @@ final class ModelHistory {
     }
 
     Outcome apply(HistoryCommand command, long revision) {
-        if (command instanceof HistoryCommand.Enable enable) {
-            enabledAt = enabled ? enabledAt : revision;
-            enabled = true;
-            bytesMax = enable.bytesMax() > 0 ? enable.bytesMax() : bytesMax;
-            ageMillisMax = enable.ageMillisMax() > 0 ? enable.ageMillisMax() : ageMillisMax;
-        } else if (command instanceof HistoryCommand.Disable) {
-            enabled = false;
-            stamped = 0;
-            times.clear();
-        } else if (command instanceof HistoryCommand.Stamp stamp && enabled) {
-            stamped = Math.max(stamped, stamp.timeMillis());
-        } else if (command instanceof HistoryCommand.Compact compact && enabled) {
-            if (compact.revision() > revision) {
-                return new Outcome.FutureRevision(revision);
+        switch (command) {
+            case HistoryCommand.Enable enable -> {
+                enabledAt = enabled ? enabledAt : revision;
+                enabled = true;
+                bytesMax = enable.bytesMax() > 0 ? enable.bytesMax() : bytesMax;
+                ageMillisMax = enable.ageMillisMax() > 0 ? enable.ageMillisMax() : ageMillisMax;
             }
-            compacted = Math.max(compacted, compact.revision() == Query.At.NOW ? revision : compact.revision());
+            case HistoryCommand.Disable _ -> {
+                enabled = false;
+                stamped = 0;
+                times.clear();
+            }
+            case HistoryCommand.Stamp stamp when enabled -> stamped = Math.max(stamped, stamp.timeMillis());
+            case HistoryCommand.Compact compact
+            when enabled -> {
+                if (compact.revision() > revision) {
+                    return new Outcome.FutureRevision(revision);
+                }
+                compacted = Math.max(compacted, compact.revision() == Query.At.NOW ? revision : compact.revision());
+            }
+            case HistoryCommand.Stamp _,
+                    HistoryCommand.Compact _,
+                    HistoryCommand.EnableForEtcd _,
+                    HistoryCommand.AdvanceForEtcd _,
+                    HistoryCommand.Advance _,
+                    HistoryCommand.Freeze _,
+                    HistoryCommand.Trim _ -> {}
         }
         return predictable(new Outcome.HistoryChanged(revision, status()));
     }

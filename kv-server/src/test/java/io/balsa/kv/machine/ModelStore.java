@@ -306,7 +306,7 @@ final class ModelStore {
     }
 
     /** Modifies the keys in place. It continues after a rejected operation, and reports the first rejection. */
-    private final class Transaction implements TxnOperation.Handler<TxnResult> {
+    private final class Transaction {
         private static final TxnResult IGNORED = new TxnResult.Deleted(0);
 
         final TreeMap<Key, KeyValue> before = new TreeMap<>(keys);
@@ -330,7 +330,7 @@ final class ModelStore {
                             : ModelRanges.holds(condition, before));
             List<TxnResult> results = new ArrayList<>();
             (succeeded ? txn.then() : txn.otherwise()).forEach(operation -> {
-                results.add(operation.accept(this));
+                results.add(execute(operation));
                 if (!keys.entrySet().containsAll(appended.entrySet())) {
                     reject(new Outcome.PreconditionFailed(revision, 0));
                 }
@@ -351,13 +351,22 @@ final class ModelStore {
             }
         }
 
-        @Override
-        public TxnResult onNested(TxnOperation.Nested nested) {
-            return run(nested.txn());
+        private TxnResult execute(TxnOperation operation) {
+            return switch (operation) {
+                case TxnOperation.Put put -> put(put);
+                case TxnOperation.Delete delete -> delete(delete);
+                case TxnOperation.Get get -> get(get);
+                case TxnOperation.Increment increment -> increment(increment);
+                case TxnOperation.Update update -> update(update);
+                case TxnOperation.Append append -> append(append);
+                case TxnOperation.Unlock unlock -> unlock(unlock);
+                case TxnOperation.GetRange get -> getRange(get);
+                case TxnOperation.DeleteRange delete -> deleteRange(delete);
+                case TxnOperation.Nested(Command.Txn txn) -> run(txn);
+            };
         }
 
-        @Override
-        public TxnResult onGet(TxnOperation.Get get) {
+        private TxnResult get(TxnOperation.Get get) {
             KeyValue old = keys.get(get.key());
             resultBytes += old == null ? 0 : get.key().length() + old.value().remaining();
             return resultBytes > Command.Txn.RESULT_BYTES_MAX
@@ -365,21 +374,18 @@ final class ModelStore {
                     : new TxnResult.Found(old);
         }
 
-        @Override
-        public TxnResult onDelete(TxnOperation.Delete delete) {
+        private TxnResult delete(TxnOperation.Delete delete) {
             return new TxnResult.Deleted(keys.remove(delete.key()) == null ? 0 : 1);
         }
 
-        @Override
-        public TxnResult onPut(TxnOperation.Put put) {
+        private TxnResult put(TxnOperation.Put put) {
             KeyValue old = keys.get(put.key());
             checkLease(put.lease(), leases.isAlive(put.lease()), old);
             KeyValue next = replace(old, put.key(), put.value(), put.lease());
             return new TxnResult.Written(next.version(), next.createRevision());
         }
 
-        @Override
-        public TxnResult onAppend(TxnOperation.Append append) {
+        private TxnResult append(TxnOperation.Append append) {
             byte[] digits = String.format("%020d", revision + 1).getBytes(StandardCharsets.US_ASCII);
             Key key = Key.of(RandomCommands.concat(append.append().prefix().toBytes(), digits));
             boolean addsLease = append.ttlMillis() != 0;
@@ -395,8 +401,7 @@ final class ModelStore {
             return new TxnResult.Written(1, revision + 1);
         }
 
-        @Override
-        public TxnResult onUnlock(TxnOperation.Unlock unlock) {
+        private TxnResult unlock(TxnOperation.Unlock unlock) {
             if (!Objects.equals(unlock.name(), leases.lockOf(unlock.fence()))) {
                 return reject(new Outcome.FenceLost(revision, leases.holder(unlock.name())));
             }
@@ -413,8 +418,7 @@ final class ModelStore {
             }
         }
 
-        @Override
-        public TxnResult onIncrement(TxnOperation.Increment increment) {
+        private TxnResult increment(TxnOperation.Increment increment) {
             KeyValue old = keys.get(increment.key());
             String number = old == null
                     ? "0"
@@ -432,8 +436,7 @@ final class ModelStore {
             return new TxnResult.Incremented(sum.longValue(), next.version(), next.createRevision());
         }
 
-        @Override
-        public TxnResult onUpdate(TxnOperation.Update update) {
+        private TxnResult update(TxnOperation.Update update) {
             KeyValue old = keys.get(update.key());
             ByteBuffer value = update.value() == null && old != null ? old.value() : update.value();
             Long lease = update.lease() == null && old != null ? Long.valueOf(old.lease()) : update.lease();
@@ -447,15 +450,13 @@ final class ModelStore {
             return new TxnResult.Updated(update.returnPrevious() ? old : null);
         }
 
-        @Override
-        public TxnResult onDeleteRange(TxnOperation.DeleteRange delete) {
+        private TxnResult deleteRange(TxnOperation.DeleteRange delete) {
             List<KeyValue> deleted = ModelRanges.within(delete.range(), keys);
             deleted.forEach(item -> keys.remove(item.key()));
             return new TxnResult.Range(deleted.size(), false, delete.returnPrevious() ? deleted : List.of());
         }
 
-        @Override
-        public TxnResult onGetRange(TxnOperation.GetRange get) {
+        private TxnResult getRange(TxnOperation.GetRange get) {
             long at = get.read().revision();
             if (at == 0) {
                 return ModelRanges.read(get.read(), keys);

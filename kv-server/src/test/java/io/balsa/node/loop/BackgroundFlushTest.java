@@ -68,31 +68,28 @@ final class BackgroundFlushTest {
     /** Records a message, and responds to it as a peer with an instant disk. */
     private void sent(Envelope envelope) {
         Message message = envelope.message();
-        if (message instanceof Message.LogLost) {
-            events.add("reported the loss");
-        } else if (message instanceof Message.AppendEntries append
-                && hasThirdLostItsLog
-                && envelope.to().equals(THIRD)) {
-            respond(
-                    envelope,
-                    new Message.AppendEntriesReply(
-                            append.term(), false, 0, append.prevLog().index(), EntryId.NONE, append.round()));
-        } else if (message instanceof Message.AppendEntriesReply reply) {
-            events.add("acknowledged " + reply.matchIndex() + " in round " + reply.round());
-        } else if (message instanceof Message.AppendEntries append) {
-            long last = append.prevLog().index() + append.entries().size();
-            if (!append.entries().isEmpty() && envelope.to().equals(PEER)) {
-                events.add("sent " + last);
+        switch (message) {
+            case Message.LogLost _ -> events.add("reported the loss");
+            case Message.AppendEntries append
+            when hasThirdLostItsLog && envelope.to().equals(THIRD) ->
+                respond(
+                        envelope,
+                        new Message.AppendEntriesReply(
+                                append.term(), false, 0, append.prevLog().index(), EntryId.NONE, append.round()));
+            case Message.AppendEntriesReply reply ->
+                events.add("acknowledged " + reply.matchIndex() + " in round " + reply.round());
+            case Message.AppendEntries append -> {
+                long last = append.prevLog().index() + append.entries().size();
+                if (!append.entries().isEmpty() && envelope.to().equals(PEER)) {
+                    events.add("sent " + last);
+                }
+                respond(
+                        envelope,
+                        new Message.AppendEntriesReply(append.term(), true, last, 0, EntryId.NONE, append.round()));
             }
-            respond(
-                    envelope,
-                    new Message.AppendEntriesReply(append.term(), true, last, 0, EntryId.NONE, append.round()));
-        } else if (message instanceof Message.ReadIndex read) {
-            respond(envelope, new Message.ReadIndexReply(read.term(), read.id(), 1));
-        } else if (message instanceof Message.PreVote) {
-            respond(envelope, new Message.PreVoteReply(message.term(), true));
-        } else {
-            respond(envelope, new Message.RequestVoteReply(message.term(), true));
+            case Message.ReadIndex read -> respond(envelope, new Message.ReadIndexReply(read.term(), read.id(), 1));
+            case Message.PreVote _ -> respond(envelope, new Message.PreVoteReply(message.term(), true));
+            default -> respond(envelope, new Message.RequestVoteReply(message.term(), true));
         }
     }
 

@@ -65,32 +65,23 @@ final class TlsException extends IOException {
 
     private static @Nullable String describe(Throwable cause, String host, TlsSource source) {
         String message = String.valueOf(cause.getMessage());
-        if (cause instanceof NotSslRecordException) {
-            return "the server uses plain HTTP, not TLS; use an http:// URL";
-        }
-        if (cause instanceof CertificateExpiredException) {
-            return "the server's certificate has expired (" + message + ")";
-        }
-        if (cause instanceof CertificateNotYetValidException) {
-            return "the server's certificate is not valid yet (" + message + ")";
-        }
-        // For example, a trusted CA has the issuer's name but another key, as the CA of another Balsa cluster does.
-        if (cause instanceof CertPathValidatorException) {
-            return "the server's certificate cannot be verified with a CA in " + source.trusted() + " (" + message
-                    + ")";
-        }
-        if (cause instanceof CertPathBuilderException) {
-            return "the server's certificate is not signed by a CA in " + source.trusted();
-        }
-        // The JDK has no dedicated exception class for a host name mismatch.
-        if (cause.getClass() == CertificateException.class) {
-            return "the server's certificate is not valid for " + host + " (" + message + ")";
-        }
         int alert = message.indexOf(ALERT); // Newer JDKs add a prefix to the message.
-        if (cause instanceof SSLHandshakeException && alert >= 0) {
-            return alert(message.substring(alert + ALERT.length()), source.clientCertificate());
-        }
-        return null;
+        return switch (cause) {
+            case NotSslRecordException _ -> "the server uses plain HTTP, not TLS; use an http:// URL";
+            case CertificateExpiredException _ -> "the server's certificate has expired (" + message + ")";
+            case CertificateNotYetValidException _ -> "the server's certificate is not valid yet (" + message + ")";
+            // For example, a trusted CA has the issuer's name but another key, as the CA of another Balsa cluster does.
+            case CertPathValidatorException _ ->
+                "the server's certificate cannot be verified with a CA in " + source.trusted() + " (" + message + ")";
+            case CertPathBuilderException _ -> "the server's certificate is not signed by a CA in " + source.trusted();
+            // The JDK has no dedicated exception class for a host name mismatch.
+            case CertificateException _
+            when cause.getClass() == CertificateException.class ->
+                "the server's certificate is not valid for " + host + " (" + message + ")";
+            case SSLHandshakeException _
+            when alert >= 0 -> alert(message.substring(alert + ALERT.length()), source.clientCertificate());
+            default -> null;
+        };
     }
 
     private static String alert(String alert, TlsSource.ClientCertificate own) {

@@ -84,25 +84,30 @@ public final class TxnCommand extends ClusterCommand {
     }
 
     private static void addRows(Table table, TxnOperation operation, JsonObject result) {
-        if (operation instanceof TxnOperation.Put put) {
-            table.row("put", put.key().toString(), result.number("version", 0) == 1 ? "created" : "updated");
-        } else if (operation instanceof TxnOperation.Append) {
-            table.row("append", result.text("key"), "created");
-        } else if (operation instanceof TxnOperation.Unlock unlock) {
-            table.row("unlock", unlock.name().toString(), "released");
-        } else if (operation instanceof TxnOperation.Delete delete) {
-            table.row("delete", delete.key().toString(), result.number("deleted", 0) > 0 ? "deleted" : "no such key");
-        } else if (operation instanceof TxnOperation.Get get) {
-            table.row("get", get.key().toString(), result.has("key") ? value(result) : "no such key");
-        } else if (operation instanceof TxnOperation.Increment increment) {
-            table.row("incr", increment.key().toString(), result.text("value"));
-        } else if (operation instanceof TxnOperation.DeleteRange delete) {
-            table.row("delete prefix", new String(delete.range().start(), UTF_8), result.text("deleted") + " deleted");
-        } else if (operation instanceof TxnOperation.GetRange list) {
-            table.row("list", new String(list.read().range().start(), UTF_8), result.text("count") + " found");
-            for (JsonObject item : result.objects("items")) {
-                table.row("", Key.of(bytes(item, "key", "keyEncoding")).toString(), value(item));
+        switch (operation) {
+            case TxnOperation.Put put ->
+                table.row("put", put.key().toString(), result.number("version", 0) == 1 ? "created" : "updated");
+            case TxnOperation.Append _ -> table.row("append", result.text("key"), "created");
+            case TxnOperation.Unlock unlock -> table.row("unlock", unlock.name().toString(), "released");
+            case TxnOperation.Delete delete ->
+                table.row(
+                        "delete", delete.key().toString(), result.number("deleted", 0) > 0 ? "deleted" : "no such key");
+            case TxnOperation.Get get ->
+                table.row("get", get.key().toString(), result.has("key") ? value(result) : "no such key");
+            case TxnOperation.Increment increment ->
+                table.row("incr", increment.key().toString(), result.text("value"));
+            case TxnOperation.DeleteRange delete ->
+                table.row(
+                        "delete prefix",
+                        new String(delete.range().start(), UTF_8),
+                        result.text("deleted") + " deleted");
+            case TxnOperation.GetRange list -> {
+                table.row("list", new String(list.read().range().start(), UTF_8), result.text("count") + " found");
+                for (JsonObject item : result.objects("items")) {
+                    table.row("", Key.of(bytes(item, "key", "keyEncoding")).toString(), value(item));
+                }
             }
+            case TxnOperation.Update _, TxnOperation.Nested _ -> {}
         }
     }
 

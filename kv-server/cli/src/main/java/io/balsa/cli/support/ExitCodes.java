@@ -31,20 +31,18 @@ public final class ExitCodes {
     private ExitCodes() {}
 
     public static int of(Throwable failure) {
-        if (failure instanceof PreconditionFailedException || failure instanceof FenceLostException) {
-            return CONDITION_FAILED;
-        }
-        if (failure instanceof UnknownOutcomeException) {
-            return UNKNOWN;
-        }
-        if (failure instanceof NotAppliedException refused) {
-            return switch (refused.code()) {
-                case "bad_request" -> USAGE;
-                case "lease_not_found", "role_not_found", "user_not_found", "token_not_found" -> NOT_FOUND;
-                default -> NOT_APPLIED;
-            };
-        }
-        return failure instanceof IllegalArgumentException ? USAGE : NOT_APPLIED;
+        return switch (failure) {
+            case PreconditionFailedException _, FenceLostException _ -> CONDITION_FAILED;
+            case UnknownOutcomeException _ -> UNKNOWN;
+            case NotAppliedException refused ->
+                switch (refused.code()) {
+                    case "bad_request" -> USAGE;
+                    case "lease_not_found", "role_not_found", "user_not_found", "token_not_found" -> NOT_FOUND;
+                    default -> NOT_APPLIED;
+                };
+            case IllegalArgumentException _ -> USAGE;
+            case null, default -> NOT_APPLIED;
+        };
     }
 
     public static String oneLine(@Nullable String message) {

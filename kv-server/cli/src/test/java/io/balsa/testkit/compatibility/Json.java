@@ -124,25 +124,25 @@ public final class Json {
     }
 
     private static void write(@Nullable Object value, JsonGenerator json) {
-        if (value instanceof Map<?, ?> object) {
-            json.writeStartObject();
-            for (Map.Entry<?, ?> field : object.entrySet()) {
-                json.writeName(String.valueOf(field.getKey()));
-                write(field.getValue(), json);
+        switch (value) {
+            case Map<?, ?> object -> {
+                json.writeStartObject();
+                for (Map.Entry<?, ?> field : object.entrySet()) {
+                    json.writeName(String.valueOf(field.getKey()));
+                    write(field.getValue(), json);
+                }
+                json.writeEndObject();
             }
-            json.writeEndObject();
-        } else if (value instanceof List<?> array) {
-            json.writeStartArray();
-            for (Object element : array) {
-                write(element, json);
+            case List<?> array -> {
+                json.writeStartArray();
+                for (Object element : array) {
+                    write(element, json);
+                }
+                json.writeEndArray();
             }
-            json.writeEndArray();
-        } else if (value instanceof Boolean flag) {
-            json.writeBoolean(flag);
-        } else if (value instanceof Number number) {
-            json.writeNumber(number.toString());
-        } else {
-            json.writeString((String) value);
+            case Boolean flag -> json.writeBoolean(flag);
+            case Number number -> json.writeNumber(number.toString());
+            case null, default -> json.writeString((String) value);
         }
     }
 

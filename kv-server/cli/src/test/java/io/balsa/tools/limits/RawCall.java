@@ -145,18 +145,23 @@ final class RawCall {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object frame) {
-            if (frame instanceof Http2DataFrame data && data.initialFlowControlledBytes() > 0) {
-                responded(data.content().readableBytes());
-                var unused = context.writeAndFlush(
-                        new DefaultHttp2WindowUpdateFrame(data.initialFlowControlledBytes()).stream(data.stream()));
-            } else if (frame instanceof Http2HeadersFrame trailers && trailers.isEndStream()) {
-                Http2Headers status = trailers.headers();
-                ended(
-                        "0".contentEquals(status.get("grpc-status", ""))
-                                ? OK
-                                : status.get("grpc-message", "no status").toString());
-            } else if (frame instanceof Http2ResetFrame) {
-                ended(DISCONNECTED);
+            switch (frame) {
+                case Http2DataFrame data
+                when data.initialFlowControlledBytes() > 0 -> {
+                    responded(data.content().readableBytes());
+                    var unused = context.writeAndFlush(
+                            new DefaultHttp2WindowUpdateFrame(data.initialFlowControlledBytes()).stream(data.stream()));
+                }
+                case Http2HeadersFrame trailers
+                when trailers.isEndStream() -> {
+                    Http2Headers status = trailers.headers();
+                    ended(
+                            "0".contentEquals(status.get("grpc-status", ""))
+                                    ? OK
+                                    : status.get("grpc-message", "no status").toString());
+                }
+                case Http2ResetFrame _ -> ended(DISCONNECTED);
+                default -> {}
             }
             if (frame instanceof Http2DataFrame data && data.isEndStream()) {
                 ended(DISCONNECTED); // A proxy can end a stream without trailers.

@@ -131,16 +131,17 @@ public final class MaintenanceService implements Service {
     }
 
     private static void transferred(NodeId target, LeaderTransfer.Result result, Call<MoveLeaderResponse> call) {
-        if (result instanceof LeaderTransfer.Result.Done done) {
-            if (done.leader().equals(target)) {
-                call.reply(MoveLeaderResponse.getDefaultInstance());
-            } else {
-                call.fail(Errors.LEADER_CHANGED);
+        switch (result) {
+            case LeaderTransfer.Result.Done done -> {
+                if (done.leader().equals(target)) {
+                    call.reply(MoveLeaderResponse.getDefaultInstance());
+                } else {
+                    call.fail(Errors.LEADER_CHANGED);
+                }
             }
-        } else if (result instanceof LeaderTransfer.Result.Refused refused) {
-            call.fail(EtcdNode.error(refused.reason()));
-        } else {
-            call.fail(result instanceof LeaderTransfer.Result.NoTarget ? Errors.BAD_TRANSFEREE : Errors.TIMEOUT);
+            case LeaderTransfer.Result.Refused refused -> call.fail(EtcdNode.error(refused.reason()));
+            case LeaderTransfer.Result.NoTarget _ -> call.fail(Errors.BAD_TRANSFEREE);
+            case LeaderTransfer.Result.TimedOut _ -> call.fail(Errors.TIMEOUT);
         }
     }
 }

@@ -129,16 +129,15 @@ public final class EtcdNode {
     public void write(Call<?> call, Command command, Consumer<WriteResult.Applied> next) {
         as(caller(call))
                 .write(CommandCodec.encode(command), call.timeoutMillis(), call.then(EtcdNode::heapBytes, result -> {
-                    if (result instanceof WriteResult.NotApplied refused) {
-
-                        call.fail(error(refused.reason()));
-                    } else if (!(result instanceof WriteResult.Applied applied)) {
-                        call.fail(Errors.TIMEOUT);
-                    } else if (applied.outcome() instanceof Outcome.Denied denied) {
-                        call.fail(denial(call, denied.authenticated()));
-                    } else {
-                        written(applied);
-                        next.accept(applied);
+                    switch (result) {
+                        case WriteResult.NotApplied refused -> call.fail(error(refused.reason()));
+                        case WriteResult.Unknown _ -> call.fail(Errors.TIMEOUT);
+                        case WriteResult.Applied(Outcome.Denied denied, var _, var _) ->
+                            call.fail(denial(call, denied.authenticated()));
+                        case WriteResult.Applied applied -> {
+                            written(applied);
+                            next.accept(applied);
+                        }
                     }
                 }));
     }

@@ -21,32 +21,46 @@ public final class Failures {
     }
 
     private static RpcError error(Outcome outcome) {
-        if (outcome instanceof Outcome.LeaseNotFound) {
-            return Errors.LEASE_NOT_FOUND;
-        } else if (outcome instanceof Outcome.LeaseExists) {
-            return Errors.LEASE_EXISTS;
-        } else if (outcome instanceof Outcome.PreconditionFailed) {
-            return Errors.KEY_NOT_FOUND;
-        } else if (outcome instanceof Outcome.FutureRevision) {
-            return Errors.FUTURE_REVISION;
-        } else if (outcome instanceof Outcome.Compacted) {
-            return Errors.COMPACTED;
-        } else if (outcome instanceof Outcome.RangeTooLarge range) {
-            return limit(
-                    range.keysMax() > Command.Txn.RANGE_KEYS_MAX
-                            ? "this delete can contain at most " + range.keysMax() + " keys; use smaller ranges"
-                            : "the ranges of a transaction, or of a delete with prev_kv, can contain at most "
-                                    + range.keysMax()
-                                    + " keys (fewer if they are long), and a read at a past revision counts each later version of"
-                                    + " a key as one more");
-        } else if (outcome instanceof Outcome.AnswerTooLarge answer) {
-            return limit("the transaction reads or returns more than " + answer.bytesMax() + " bytes");
-        } else if (outcome instanceof Outcome.LeasesFull full) {
-            return limit(
-                    (full.isKeyLimit() ? full.describeKeyLimit() : "there can be at most " + full.max() + " leases"));
-        }
-        return StatusCode.INTERNAL.error(
-                "balsa: unexpected outcome " + outcome.getClass().getSimpleName());
+        return switch (outcome) {
+            case Outcome.LeaseNotFound _ -> Errors.LEASE_NOT_FOUND;
+            case Outcome.LeaseExists _ -> Errors.LEASE_EXISTS;
+            case Outcome.PreconditionFailed _ -> Errors.KEY_NOT_FOUND;
+            case Outcome.FutureRevision _ -> Errors.FUTURE_REVISION;
+            case Outcome.Compacted _ -> Errors.COMPACTED;
+            case Outcome.RangeTooLarge range ->
+                limit(
+                        range.keysMax() > Command.Txn.RANGE_KEYS_MAX
+                                ? "this delete can contain at most " + range.keysMax() + " keys; use smaller ranges"
+                                : "the ranges of a transaction, or of a delete with prev_kv, can contain at most "
+                                        + range.keysMax()
+                                        + " keys (fewer if they are long), and a read at a past revision counts each later version of"
+                                        + " a key as one more");
+            case Outcome.AnswerTooLarge answer ->
+                limit("the transaction reads or returns more than " + answer.bytesMax() + " bytes");
+            case Outcome.LeasesFull full ->
+                limit((full.isKeyLimit() ? full.describeKeyLimit() : "there can be at most " + full.max() + " leases"));
+            case Outcome.Written _,
+                    Outcome.Deleted _,
+                    Outcome.Transacted _,
+                    Outcome.NotANumber _,
+                    Outcome.Granted _,
+                    Outcome.Renewed _,
+                    Outcome.Waiting _,
+                    Outcome.Ended _,
+                    Outcome.SteppingDown _,
+                    Outcome.NoWaiter _,
+                    Outcome.LockHeld _,
+                    Outcome.FenceLost _,
+                    Outcome.IdempotencyKeyReused _,
+                    Outcome.Forgotten _,
+                    Outcome.Denied _,
+                    Outcome.AccessChanged _,
+                    Outcome.HistoryChanged _,
+                    Outcome.MembershipRecorded _,
+                    Outcome.Invalid _ ->
+                StatusCode.INTERNAL.error(
+                        "balsa: unexpected outcome " + outcome.getClass().getSimpleName());
+        };
     }
 
     private static RpcError limit(String text) {

@@ -136,24 +136,30 @@ public final class BatchService implements Service {
     private long result(Exchange exchange, JsonBuffer json, BatchOperation operation) {
         if (operation.problem != null) {
             problem(json, operation.problem);
-        } else if (operation.writeResult instanceof WriteResult.Applied applied) {
-            outcome(exchange, json, Objects.requireNonNull(operation.write), applied.outcome());
-            return applied.outcome().revision();
-        } else if (operation.writeResult instanceof WriteResult.NotApplied refused) {
-            refused(exchange, json, refused.reason(), refused.leader());
-        } else if (operation.writeResult instanceof WriteResult.Unknown unknown) {
-            problem(json, Problems.of(unknown.reason(), unknown.leader(), operation.isRepeatable()));
-        } else if (operation.readResult instanceof ReadResult.Served served
-                && served.result() instanceof QueryResult.Denied denied) {
-            problem(
-                    json,
-                    responses.deniedInPart(
-                            exchange, "get " + operation.key, denied.authenticated(), RoutePermission.READ));
-        } else if (operation.readResult instanceof ReadResult.Served served) {
-            found(json, operation, ((QueryResult.One) served.result()).keyValue());
-            return served.result().revision();
-        } else if (operation.readResult instanceof ReadResult.Refused refused) {
-            refused(exchange, json, refused.reason(), refused.leader());
+        } else if (operation.writeResult != null) {
+            switch (operation.writeResult) {
+                case WriteResult.Applied applied -> {
+                    outcome(exchange, json, Objects.requireNonNull(operation.write), applied.outcome());
+                    return applied.outcome().revision();
+                }
+                case WriteResult.NotApplied refused -> refused(exchange, json, refused.reason(), refused.leader());
+                case WriteResult.Unknown unknown ->
+                    problem(json, Problems.of(unknown.reason(), unknown.leader(), operation.isRepeatable()));
+            }
+        } else if (operation.readResult != null) {
+            switch (operation.readResult) {
+                case ReadResult.Served served
+                when served.result() instanceof QueryResult.Denied denied ->
+                    problem(
+                            json,
+                            responses.deniedInPart(
+                                    exchange, "get " + operation.key, denied.authenticated(), RoutePermission.READ));
+                case ReadResult.Served served -> {
+                    found(json, operation, ((QueryResult.One) served.result()).keyValue());
+                    return served.result().revision();
+                }
+                case ReadResult.Refused refused -> refused(exchange, json, refused.reason(), refused.leader());
+            }
         }
         return -1;
     }

@@ -69,22 +69,25 @@ public final class LeaderService implements Service {
     }
 
     private void transferred(Exchange exchange, LeaderTransfer.Result result) {
-        if (result instanceof LeaderTransfer.Result.Done done) {
-            responses.raftHeaders(exchange, done.leader(), done.term());
-            exchange.response().sendObject(200, json -> {
-                json.field("leader", done.leader().toString());
-                json.nullable("leaderUrl", responses.url(done.leader()));
-                json.field("term", done.term());
-                json.field(
-                        "failureTolerance", responses.node.status().membership().failureTolerance());
-            });
-        } else if (result instanceof LeaderTransfer.Result.Refused refused) {
-            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
-        } else if (result instanceof LeaderTransfer.Result.NoTarget none) {
-            exchange.response().send(Problem.badRequest(none.reason()));
-        } else if (result instanceof LeaderTransfer.Result.TimedOut late) {
-            responses.raftHeaders(exchange, late.leader(), late.term());
-            exchange.response().send(Problems.transferTimedOut(late.leader()));
+        switch (result) {
+            case LeaderTransfer.Result.Done done -> {
+                responses.raftHeaders(exchange, done.leader(), done.term());
+                exchange.response().sendObject(200, json -> {
+                    json.field("leader", done.leader().toString());
+                    json.nullable("leaderUrl", responses.url(done.leader()));
+                    json.field("term", done.term());
+                    json.field(
+                            "failureTolerance",
+                            responses.node.status().membership().failureTolerance());
+                });
+            }
+            case LeaderTransfer.Result.Refused refused ->
+                responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+            case LeaderTransfer.Result.NoTarget none -> exchange.response().send(Problem.badRequest(none.reason()));
+            case LeaderTransfer.Result.TimedOut late -> {
+                responses.raftHeaders(exchange, late.leader(), late.term());
+                exchange.response().send(Problems.transferTimedOut(late.leader()));
+            }
         }
     }
 }

@@ -235,17 +235,21 @@ public final class MemberService implements Service {
     }
 
     private void changed(Exchange exchange, int httpStatus, ChangeResult result) {
-        if (result instanceof ChangeResult.Changed changed) {
-            responses.raftHeaders(exchange, changed.leader(), changed.term());
-            show(exchange, httpStatus, responses.node.status(), changed.membership(), null);
-        } else if (result instanceof ChangeResult.Rejected rejected) {
-            responses.raftHeaders(exchange, rejected.leader(), rejected.term());
-            exchange.response().send(problem(rejected.proposal()));
-        } else if (result instanceof ChangeResult.NotApplied refused) {
-            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
-        } else if (result instanceof ChangeResult.Unknown unknown) {
-            responses.raftHeaders(exchange, unknown.leader(), unknown.term());
-            exchange.response().send(Problems.of(unknown.reason(), unknown.leader(), false));
+        switch (result) {
+            case ChangeResult.Changed changed -> {
+                responses.raftHeaders(exchange, changed.leader(), changed.term());
+                show(exchange, httpStatus, responses.node.status(), changed.membership(), null);
+            }
+            case ChangeResult.Rejected rejected -> {
+                responses.raftHeaders(exchange, rejected.leader(), rejected.term());
+                exchange.response().send(problem(rejected.proposal()));
+            }
+            case ChangeResult.NotApplied refused ->
+                responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+            case ChangeResult.Unknown unknown -> {
+                responses.raftHeaders(exchange, unknown.leader(), unknown.term());
+                exchange.response().send(Problems.of(unknown.reason(), unknown.leader(), false));
+            }
         }
     }
 

@@ -175,14 +175,20 @@ public final class HistoryService implements Service {
     }
 
     private static String auditTarget(HistoryCommand command) {
-        if (command instanceof HistoryCommand.Enable enable) {
-            return "on" + (enable.bytesMax() == 0 ? "" : ", maxBytes " + enable.bytesMax())
-                    + (enable.ageMillisMax() == 0 ? "" : ", maxAge " + enable.ageMillisMax() + "ms");
-        }
-        if (command instanceof HistoryCommand.Compact compact) {
-            return "revision " + (compact.revision() == Query.At.NOW ? "now" : Long.toString(compact.revision()));
-        }
-        return command instanceof HistoryCommand.Advance advance ? "revision " + advance.revision() : "off";
+        return switch (command) {
+            case HistoryCommand.Enable enable ->
+                "on" + (enable.bytesMax() == 0 ? "" : ", maxBytes " + enable.bytesMax())
+                        + (enable.ageMillisMax() == 0 ? "" : ", maxAge " + enable.ageMillisMax() + "ms");
+            case HistoryCommand.Compact compact ->
+                "revision " + (compact.revision() == Query.At.NOW ? "now" : Long.toString(compact.revision()));
+            case HistoryCommand.Advance advance -> "revision " + advance.revision();
+            case HistoryCommand.Disable _,
+                    HistoryCommand.EnableForEtcd _,
+                    HistoryCommand.AdvanceForEtcd _,
+                    HistoryCommand.Freeze _,
+                    HistoryCommand.Stamp _,
+                    HistoryCommand.Trim _ -> "off";
+        };
     }
 
     private static void send(Exchange exchange, HistoryStatus status, long revision) {

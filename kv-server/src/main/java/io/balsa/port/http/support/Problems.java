@@ -300,85 +300,70 @@ public final class Problems {
 
     /** Returns the error for a command that the state machine rejected, or null on success. */
     public static @Nullable Problem of(Outcome outcome) {
-        if (outcome instanceof Outcome.Denied denied) {
-            return denied(denied.authenticated());
-        }
-        if (outcome instanceof Outcome.PreconditionFailed failed) {
-            return preconditionFailed(failed.modRevision());
-        }
-        if (outcome instanceof Outcome.RangeTooLarge range) {
-            return Problem.of(
-                            Problem.TOO_LARGE,
-                            "the range contains more than " + range.keysMax() + " keys; nothing was changed")
-                    .with("limit", range.keysMax());
-        }
-        if (outcome instanceof Outcome.NotANumber number) {
-            return Problem.of(
-                    NOT_A_NUMBER,
-                    "the value of '" + number.key()
-                            + (number.overflows()
-                                    ? "' would overflow a 64-bit integer"
-                                    : "' is not a decimal 64-bit integer")
-                            + "; nothing was changed");
-        }
-        if (outcome instanceof Outcome.AnswerTooLarge answer) {
-            return Problem.of(
-                            Problem.TOO_LARGE,
-                            "a transaction can read at most " + answer.bytesMax()
-                                    + " bytes of keys and values; nothing was changed")
-                    .with("limit", answer.bytesMax());
-        }
-        if (outcome instanceof Outcome.IdempotencyKeyReused) {
-            return Problem.of(
-                    IDEMPOTENCY_KEY_REUSED,
-                    "this Idempotency-Key was already used for a different request; nothing was changed");
-        }
-        if (outcome instanceof Outcome.Forgotten) {
-            return Problem.of(
-                    WRITE_FORGOTTEN,
-                    "it is unknown whether an earlier attempt was applied; read the current state before retrying");
-        }
-        if (outcome instanceof Outcome.FutureRevision) {
-            return HistoryProblems.future(outcome.revision());
-        }
-        if (outcome instanceof Outcome.Invalid invalid) {
-            return Problem.badRequest(invalid.reason());
-        }
-        return ofLeaseOrLock(outcome);
+        return switch (outcome) {
+            case Outcome.Written _,
+                    Outcome.Deleted _,
+                    Outcome.Transacted _,
+                    Outcome.Granted _,
+                    Outcome.Renewed _,
+                    Outcome.Waiting _,
+                    Outcome.Ended _,
+                    Outcome.AccessChanged _,
+                    Outcome.HistoryChanged _,
+                    Outcome.MembershipRecorded _ -> null;
+            case Outcome.Compacted _, Outcome.LeaseExists _ -> null; // Only commands of the etcd API have these.
+            case Outcome.Denied denied -> denied(denied.authenticated());
+            case Outcome.PreconditionFailed failed -> preconditionFailed(failed.modRevision());
+            case Outcome.RangeTooLarge tooLarge ->
+                limitExceeded("the range contains more than " + tooLarge.keysMax() + " keys", tooLarge.keysMax());
+            case Outcome.NotANumber number -> notANumber(number);
+            case Outcome.AnswerTooLarge tooLarge ->
+                limitExceeded(
+                        "a transaction can read at most " + tooLarge.bytesMax() + " bytes of keys and values",
+                        tooLarge.bytesMax());
+            case Outcome.IdempotencyKeyReused _ ->
+                Problem.of(
+                        IDEMPOTENCY_KEY_REUSED,
+                        "this Idempotency-Key was already used for a different request; nothing was changed");
+            case Outcome.Forgotten _ ->
+                Problem.of(
+                        WRITE_FORGOTTEN,
+                        "it is unknown whether an earlier attempt was applied; read the current state before retrying");
+            case Outcome.FutureRevision(long revision) -> HistoryProblems.future(revision);
+            case Outcome.Invalid invalid -> Problem.badRequest(invalid.reason());
+            case Outcome.LeaseNotFound notFound -> leaseNotFound(notFound.lease());
+            case Outcome.SteppingDown asked ->
+                Problem.of(
+                        STEPPING_DOWN,
+                        "the holder of lease " + asked.lease()
+                                + " was asked to step down; stop its work and release the lock");
+            case Outcome.NoWaiter _ ->
+                Problem.of(NO_WAITER, "no other client waits for the lock; start another candidate first");
+            case Outcome.LockHeld held -> lockHeld(held.fence(), held.value());
+            case Outcome.FenceLost lost -> fenceLost(lost.holder());
+            case Outcome.LeasesFull full -> leasesFull(full);
+        };
     }
 
-    private static @Nullable Problem ofLeaseOrLock(Outcome outcome) {
-        if (outcome instanceof Outcome.LeaseNotFound notFound) {
-            return leaseNotFound(notFound.lease());
-        }
-        if (outcome instanceof Outcome.SteppingDown asked) {
-            return Problem.of(
-                    STEPPING_DOWN,
-                    "the holder of lease " + asked.lease()
-                            + " was asked to step down; stop its work and release the lock");
-        }
-        if (outcome instanceof Outcome.NoWaiter) {
-            return Problem.of(NO_WAITER, "no other client waits for the lock; start another candidate first");
-        }
-        if (outcome instanceof Outcome.LockHeld held) {
-            return lockHeld(held.fence(), held.value());
-        }
-        if (outcome instanceof Outcome.FenceLost lost) {
-            String holder = lost.holder() == 0
-                    ? "the lock is not held"
-                    : "the lock has another holder, with fencing token " + lost.holder();
-            return Problem.of(FENCE_LOST, holder + "; nothing was changed").with("holder", lost.holder());
-        }
-        if (outcome instanceof Outcome.LeasesFull full) {
-            return Problem.of(
-                            Problem.TOO_LARGE,
-                            (full.isKeyLimit()
-                                            ? full.describeKeyLimit()
-                                            : "the cluster can have at most " + full.max() + " leases")
-                                    + "; nothing was changed")
-                    .with("limit", full.max());
-        }
-        return null;
+    private static Problem notANumber(Outcome.NotANumber number) {
+        String reason = number.overflows() ? "would overflow a 64-bit integer" : "is not a decimal 64-bit integer";
+        return Problem.of(NOT_A_NUMBER, "the value of '" + number.key() + "' " + reason + "; nothing was changed");
+    }
+
+    private static Problem fenceLost(long holder) {
+        String reason =
+                holder == 0 ? "the lock is not held" : "the lock has another holder, with fencing token " + holder;
+        return Problem.of(FENCE_LOST, reason + "; nothing was changed").with("holder", holder);
+    }
+
+    private static Problem leasesFull(Outcome.LeasesFull full) {
+        String reason =
+                full.isKeyLimit() ? full.describeKeyLimit() : "the cluster can have at most " + full.max() + " leases";
+        return limitExceeded(reason, full.max());
+    }
+
+    private static Problem limitExceeded(String reason, int limit) {
+        return Problem.of(Problem.TOO_LARGE, reason + "; nothing was changed").with("limit", limit);
     }
 
     public static Problem leaseNotFound(long lease) {

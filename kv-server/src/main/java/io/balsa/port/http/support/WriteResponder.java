@@ -60,20 +60,23 @@ public abstract class WriteResponder implements Consumer<WriteResult>, Runnable 
     @Override
     public void run() {
         WriteResult reply = Objects.requireNonNull(result);
-        if (reply instanceof WriteResult.Applied applied) {
-            if (applied.outcome() instanceof Outcome.Denied denied) {
+        switch (reply) {
+            case WriteResult.Applied(Outcome.Denied denied, var _, var _) ->
                 responses.denied(exchange, denied.authenticated());
-            } else if (!retries(applied)) {
-                applied(applied);
+            case WriteResult.Applied applied -> {
+                if (!retries(applied)) {
+                    applied(applied);
+                }
             }
-        } else if (reply instanceof WriteResult.NotApplied refused) {
-            responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
-        } else if (reply instanceof WriteResult.Unknown unknown) {
-            boolean retryable = idempotent
-                    || exchange.head().idempotencyKey() != null
-                    || exchange.parameters().has(WriteIds.WRITE_ID);
-            responses.raftHeaders(exchange, unknown.leader(), unknown.term());
-            exchange.response().send(Problems.of(unknown.reason(), unknown.leader(), retryable));
+            case WriteResult.NotApplied refused ->
+                responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
+            case WriteResult.Unknown unknown -> {
+                boolean retryable = idempotent
+                        || exchange.head().idempotencyKey() != null
+                        || exchange.parameters().has(WriteIds.WRITE_ID);
+                responses.raftHeaders(exchange, unknown.leader(), unknown.term());
+                exchange.response().send(Problems.of(unknown.reason(), unknown.leader(), retryable));
+            }
         }
     }
 

@@ -65,34 +65,39 @@ public record Transaction(Command.Txn command) implements Write {
             return;
         }
         json.beginObject();
-        if (result instanceof TxnResult.Found found && found.keyValue() != null) {
-            KeyJson.fields(json, found.keyValue(), true);
-        } else if (operation instanceof TxnOperation.Append append) {
-            written(json, append.append().keyAt(revision), revision, 1, revision);
-            if (append.lease() != 0 || append.ttlMillis() != 0) {
-                json.field("lease", append.lease() == 0 ? revision : append.lease());
+        switch (result) {
+            case TxnResult.Found found -> KeyJson.fields(json, Objects.requireNonNull(found.keyValue()), true);
+            case TxnResult.Written _
+            when operation instanceof TxnOperation.Append append -> {
+                written(json, append.append().keyAt(revision), revision, 1, revision);
+                if (append.lease() != 0 || append.ttlMillis() != 0) {
+                    json.field("lease", append.lease() == 0 ? revision : append.lease());
+                }
             }
-        } else if (result instanceof TxnResult.Written written) {
-            written(json, key, revision, written.version(), written.createRevision());
-        } else if (result instanceof TxnResult.Updated updated) {
-            KeyValue previous = Objects.requireNonNull(updated.previous());
-            written(json, key, revision, previous.version() + 1, previous.createRevision());
-        } else if (result instanceof TxnResult.Deleted deleted) {
-            KeyJson.fields(json, new Outcome.Deleted(revision, deleted.deleted(), null));
-        } else if (result instanceof TxnResult.Incremented incremented) {
-            json.field("value", incremented.value());
-            written(json, key, revision, incremented.version(), incremented.createRevision());
-        } else if (result instanceof TxnResult.Range deleted && operation.writes()) {
-            KeyJson.fields(json, new Outcome.Deleted(revision, deleted.count(), null));
-        } else if (result instanceof TxnResult.Range listed) {
-            json.beginArray("items");
-            for (KeyValue item : listed.items()) {
-                json.beginObject();
-                KeyJson.fields(json, item, true);
-                json.endObject();
+            case TxnResult.Written written -> written(json, key, revision, written.version(), written.createRevision());
+            case TxnResult.Updated updated -> {
+                KeyValue previous = Objects.requireNonNull(updated.previous());
+                written(json, key, revision, previous.version() + 1, previous.createRevision());
             }
-            json.endArray();
-            json.field("count", listed.count());
+            case TxnResult.Deleted deleted ->
+                KeyJson.fields(json, new Outcome.Deleted(revision, deleted.deleted(), null));
+            case TxnResult.Incremented incremented -> {
+                json.field("value", incremented.value());
+                written(json, key, revision, incremented.version(), incremented.createRevision());
+            }
+            case TxnResult.Range deleted
+            when operation.writes() -> KeyJson.fields(json, new Outcome.Deleted(revision, deleted.count(), null));
+            case TxnResult.Range listed -> {
+                json.beginArray("items");
+                for (KeyValue item : listed.items()) {
+                    json.beginObject();
+                    KeyJson.fields(json, item, true);
+                    json.endObject();
+                }
+                json.endArray();
+                json.field("count", listed.count());
+            }
+            case TxnResult.Nested _ -> {}
         }
         json.endObject();
     }

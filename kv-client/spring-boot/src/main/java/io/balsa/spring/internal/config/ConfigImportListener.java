@@ -43,14 +43,14 @@ final class ConfigImportListener implements ApplicationListener<SpringApplicatio
         if (current == null || !current.belongsTo(event.getSpringApplication())) {
             return; // The event of a child context.
         }
-        if (event instanceof ApplicationEnvironmentPreparedEvent) {
-            current.finish();
-        } else if (event instanceof ApplicationContextInitializedEvent initialized) {
-            current.ownImport().ifPresent(imported -> attach(imported, initialized.getApplicationContext()));
-        } else if (event instanceof ApplicationStartedEvent started) {
-            current.ownImport().ifPresent(imported -> start(imported, started.getApplicationContext()));
-        } else if (event instanceof ApplicationFailedEvent) {
-            current.ownImport().ifPresent(ConfigImport::close);
+        switch (event) {
+            case ApplicationEnvironmentPreparedEvent _ -> current.finish();
+            case ApplicationContextInitializedEvent initialized ->
+                current.ownImport().ifPresent(imported -> attach(imported, initialized.getApplicationContext()));
+            case ApplicationStartedEvent started ->
+                current.ownImport().ifPresent(imported -> start(imported, started.getApplicationContext()));
+            case ApplicationFailedEvent _ -> current.ownImport().ifPresent(ConfigImport::close);
+            default -> {}
         }
     }
 
