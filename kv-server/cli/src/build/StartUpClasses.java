@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -17,6 +18,7 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Handle;
+import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
@@ -29,6 +31,8 @@ import org.objectweb.asm.Type;
  *       data sharing archives and verifies them at each start. They get frames and the Java 17 format.
  *   <li>String concatenation by {@code invokedynamic}, as in Logback and Vert.x, generates classes at run time that
  *       cannot be archived. Each call site is replaced by a generated method that uses a {@code StringBuilder}.
+ *   <li>A pattern switch generates a class on its first use, which would also delay the first write and a failover. Each
+ *       one is replaced by a generated method that tests the types in turn.
  * </ul>
  *
  * <p>{@code kv-server/cli/pom.xml} runs {@code java -cp asm.jar StartUpClasses.java JAR [TARGET]}. Every rewritten class is
@@ -40,6 +44,7 @@ public final class StartUpClasses {
     private static final int FRAMES_SINCE = Opcodes.V1_6;
 
     private static final String CONCAT_FACTORY = "java/lang/invoke/StringConcatFactory";
+    private static final String SWITCH_FACTORY = "java/lang/runtime/SwitchBootstraps";
     private static final String BUILDER = "java/lang/StringBuilder";
 
     private StartUpClasses() {}
@@ -66,7 +71,7 @@ public final class StartUpClasses {
                 byte[] bytes = jar.getInputStream(entry).readAllBytes();
                 String name = entry.getName();
                 if (name.endsWith(".class") && !name.startsWith("META-INF/")) { // Skips multi-release classes.
-                    byte[] better = majorVersion(bytes) < FRAMES_SINCE ? withFrames(bytes, classes) : withoutConcats(bytes);
+                    byte[] better = majorVersion(bytes) < FRAMES_SINCE ? withFrames(bytes, classes) : withoutBootstraps(bytes);
                     if (better != bytes) {
                         changed.add(name.substring(0, name.length() - ".class".length()).replace('/', '.'));
                         bytes = better;
@@ -107,37 +112,89 @@ public final class StartUpClasses {
         return writer.toByteArray();
     }
 
-    /** Replaces each {@code invokedynamic} string concatenation with a method call. Returns the same array if none. */
-    private static byte[] withoutConcats(byte[] classFile) {
-        // Few classes name the factory, and searching is much faster than parsing.
-        if (!new String(classFile, StandardCharsets.ISO_8859_1).contains(CONCAT_FACTORY)) {
+    /** Replaces each {@code invokedynamic} concatenation and type switch with a method call. Returns the same array if none. */
+    private static byte[] withoutBootstraps(byte[] classFile) {
+        // Few classes name a factory, and searching is much faster than parsing.
+        String text = new String(classFile, StandardCharsets.ISO_8859_1);
+        if (!text.contains(CONCAT_FACTORY) && !text.contains(SWITCH_FACTORY)) {
             return classFile;
         }
         ClassReader reader = new ClassReader(classFile);
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         boolean isInterface = (reader.getAccess() & Opcodes.ACC_INTERFACE) != 0;
-        List<Runnable> joins = new ArrayList<>();
+        List<Runnable> methods = new ArrayList<>();
         ClassVisitor calls = new ClassVisitor(Opcodes.ASM9, writer) {
             @Override
             public MethodVisitor visitMethod(int access, String name, String descriptor, String of, String[] exceptions) {
                 return new MethodVisitor(Opcodes.ASM9, super.visitMethod(access, name, descriptor, of, exceptions)) {
                     @Override
                     public void visitInvokeDynamicInsn(String name, String types, Handle bootstrap, Object... arguments) {
-                        if (!bootstrap.getOwner().equals(CONCAT_FACTORY) || arguments.length == 0) {
+                        boolean isJoin = bootstrap.getOwner().equals(CONCAT_FACTORY) && arguments.length > 0;
+                        if (!isJoin && !isTypeSwitch(bootstrap, types, arguments)) {
                             super.visitInvokeDynamicInsn(name, types, bootstrap, arguments);
                             return;
                         }
-                        String join = "join$" + joins.size();
-                        visitMethodInsn(Opcodes.INVOKESTATIC, reader.getClassName(), join, types, isInterface);
+                        String method = (isJoin ? "join$" : "switch$") + methods.size();
+                        visitMethodInsn(Opcodes.INVOKESTATIC, reader.getClassName(), method, types, isInterface);
                         int synthetic = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
-                        joins.add(() -> join(writer.visitMethod(synthetic, join, types, null, null), types, arguments));
+                        methods.add(() -> {
+                            MethodVisitor code = writer.visitMethod(synthetic, method, types, null, null);
+                            if (isJoin) {
+                                join(code, types, arguments);
+                            } else {
+                                typeSwitch(code, arguments);
+                            }
+                        });
                     }
                 };
             }
         };
         reader.accept(calls, 0);
-        joins.forEach(Runnable::run);
-        return joins.isEmpty() ? classFile : writer.toByteArray();
+        methods.forEach(Runnable::run);
+        return methods.isEmpty() ? classFile : writer.toByteArray();
+    }
+
+    /** Returns whether a call site switches over a reference, and has only types as labels, and no constants. */
+    private static boolean isTypeSwitch(Handle bootstrap, String descriptor, Object[] labels) {
+        return bootstrap.getOwner().equals(SWITCH_FACTORY)
+                && bootstrap.getName().equals("typeSwitch")
+                && Type.getArgumentTypes(descriptor)[0].getSort() == Type.OBJECT
+                && Arrays.stream(labels).allMatch(Type.class::isInstance);
+    }
+
+    /**
+     * Generates a method with the contract of {@link java.lang.runtime.SwitchBootstraps#typeSwitch}. Its parameters are a
+     * value and the index of the first label to test, which is above 0 after a failed guard. It returns the index of the
+     * first matching label, the number of labels if none matches, or -1 for null.
+     */
+    private static void typeSwitch(MethodVisitor code, Object[] labels) {
+        code.visitCode();
+        Label notNull = new Label();
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitJumpInsn(Opcodes.IFNONNULL, notNull);
+        returnIndex(code, -1, notNull);
+        for (int index = 0; index < labels.length; index++) {
+            Label next = new Label();
+            code.visitVarInsn(Opcodes.ILOAD, 1);
+            code.visitIntInsn(Opcodes.SIPUSH, index);
+            code.visitJumpInsn(Opcodes.IF_ICMPGT, next);
+            code.visitVarInsn(Opcodes.ALOAD, 0);
+            code.visitTypeInsn(Opcodes.INSTANCEOF, ((Type) labels[index]).getInternalName());
+            code.visitJumpInsn(Opcodes.IFEQ, next);
+            returnIndex(code, index, next);
+        }
+        code.visitIntInsn(Opcodes.SIPUSH, labels.length);
+        code.visitInsn(Opcodes.IRETURN);
+        code.visitMaxs(0, 0);
+        code.visitEnd();
+    }
+
+    /** Generates the return of {@code index}, and places {@code next} after it. */
+    private static void returnIndex(MethodVisitor code, int index, Label next) {
+        code.visitIntInsn(Opcodes.SIPUSH, index);
+        code.visitInsn(Opcodes.IRETURN);
+        code.visitLabel(next);
+        code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
     }
 
     /**

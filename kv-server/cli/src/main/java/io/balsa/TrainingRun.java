@@ -1,7 +1,9 @@
 package io.balsa;
 
 import io.balsa.client.BalsaClient;
+import io.balsa.client.CallOption;
 import io.balsa.client.Held;
+import io.balsa.client.Lease;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Txn;
 import java.io.IOException;
@@ -83,6 +85,9 @@ final class TrainingRun {
         client.listPage(ListQuery.prefix("key"));
         client.delete(key);
         client.lock("job").acquire(TIMEOUT).close();
+        try (Lease lease = client.lease(TIMEOUT)) {
+            client.put(key, "value", CallOption.lease(lease));
+        }
         CompletableFuture.allOf(IntStream.range(0, BATCH)
                         .mapToObj(i -> startBatchedCall(client, i))
                         .toArray(CompletableFuture<?>[]::new))

@@ -71,6 +71,48 @@ class StartUpClassesTest {
             }
             """;
 
+    /** Switches with null, guards, nested patterns, several patterns in a case, arrays and a default. */
+    private static final String SWITCHES = """
+            import java.util.function.Supplier;
+            import java.util.stream.Stream;
+
+            public final class Switches implements Supplier<String> {
+                private sealed interface Shape {
+                    default String name() {
+                        return switch (this) {
+                            case Box(Box _) -> "boxes";
+                            case Box(Line(int length)) when length > 1 -> "boxed";
+                            case Line(int length) when length > 1 -> "long";
+                            case Line _, Dot _ -> "small";
+                            case Box _ -> "box";
+                        };
+                    }
+                }
+
+                private record Dot() implements Shape {}
+
+                private record Line(int length) implements Shape {}
+
+                private record Box(Shape content) implements Shape {}
+
+                private static String name(Object value) {
+                    return switch (value) {
+                        case null -> "null";
+                        case Shape shape -> shape.name();
+                        case int[] _ -> "array";
+                        default -> "other";
+                    };
+                }
+
+                @Override
+                public String get() {
+                    return Stream.of(null, new Box(new Box(null)), new Box(new Line(2)), new Line(2), new Line(1),
+                                    new Dot(), new Box(new Line(1)), new Box(null), new int[0], "text")
+                            .map(Switches::name).toList().toString();
+                }
+            }
+            """;
+
     @TempDir
     Path directory;
 
@@ -81,12 +123,31 @@ class StartUpClassesTest {
         Path classes = compiled(source);
         Path jar = directory.resolve("joins.jar");
         pack(classes, jar);
-        String before = joined(jar);
+        String before = result(jar, "Joins");
         assertThat(before)
                 .contains("zfalse".replace("false", "true"), "kind 0", "within null")
                 .contains("5x5");
-        assertThat(mentions(classes)).isTrue();
+        assertThat(mentions(classes, "StringConcatFactory")).isTrue();
 
+        assertThat(mentions(rewritten(jar), "StringConcatFactory")).isFalse();
+        assertThat(result(jar, "Joins")).isEqualTo(before);
+    }
+
+    @Test
+    void rewrittenPatternSwitchesSelectTheSameCasesWithoutInvokedynamic() throws Exception {
+        Path classes = compiled(Files.writeString(directory.resolve("Switches.java"), SWITCHES));
+        Path jar = directory.resolve("switches.jar");
+        pack(classes, jar);
+        String expected = "[null, boxes, boxed, long, small, small, box, box, array, other]";
+        assertThat(result(jar, "Switches")).isEqualTo(expected);
+        assertThat(mentions(classes, "SwitchBootstraps")).isTrue();
+
+        assertThat(mentions(rewritten(jar), "SwitchBootstraps")).isFalse();
+        assertThat(result(jar, "Switches")).isEqualTo(expected);
+    }
+
+    /** Rewrites the jar, and returns a directory with its classes. */
+    private Path rewritten(Path jar) throws Exception {
         Path tool = compiled(Path.of("cli/src/build/StartUpClasses.java"));
         try (URLClassLoader loader = loader(tool, StartUpClassesTest.class.getClassLoader())) {
             loader.loadClass("StartUpClasses").getMethod("main", String[].class).invoke(null, (Object)
@@ -95,8 +156,7 @@ class StartUpClassesTest {
 
         Path unpacked = Files.createDirectory(directory.resolve("unpacked"));
         unpack(jar, unpacked);
-        assertThat(mentions(unpacked)).isFalse();
-        assertThat(joined(jar)).isEqualTo(before);
+        return unpacked;
     }
 
     private Path compiled(Path source) throws IOException {
@@ -108,7 +168,7 @@ class StartUpClassesTest {
                         null,
                         "-proc:none",
                         "--release",
-                        "17",
+                        "25",
                         "-d",
                         target.toString(),
                         "-cp",
@@ -146,19 +206,19 @@ class StartUpClassesTest {
         }
     }
 
-    private static boolean mentions(Path classes) throws IOException {
+    private static boolean mentions(Path classes, String factory) throws IOException {
         for (Path path : files(classes)) {
-            if (new String(Files.readAllBytes(path), StandardCharsets.ISO_8859_1).contains("StringConcatFactory")) {
+            if (new String(Files.readAllBytes(path), StandardCharsets.ISO_8859_1).contains(factory)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static String joined(Path jar) throws Exception {
+    private static String result(Path jar, String supplier) throws Exception {
         try (URLClassLoader loader = loader(jar, ClassLoader.getPlatformClassLoader())) {
             return (String)
-                    ((Supplier<?>) loader.loadClass("Joins").getConstructor().newInstance()).get();
+                    ((Supplier<?>) loader.loadClass(supplier).getConstructor().newInstance()).get();
         }
     }
 
