@@ -21,7 +21,7 @@ final class TransactionBugs {
                         .by(
                                 TRANSACTIONS,
                                 "return rejected.outcome;",
-                                "keys.setAll(draft.changed, draft.order); return rejected.outcome;"),
+                                "keys.setAll(draft.changed, draft.order, null); return rejected.outcome;"),
                 seenByClients("(seen by clients) a late retry of an append is applied twice", "22", "AppendedOnce")
                         .from(1_770)
                         .by(
@@ -42,7 +42,7 @@ final class TransactionBugs {
                                 new Patch(
                                         TRANSACTIONS,
                                         "succeeded &= holds(condition)",
-                                        "succeeded &= condition.holds(early.find(((TxnCondition.SingleKey) condition).key()))")),
+                                        "succeeded &= condition instanceof TxnCondition.SingleKey single ? single.holds(early.find(single.key())) : holds(condition)")),
                 simulated(
                                 "both branches of a transaction are executed",
                                 "atomicity",
@@ -74,7 +74,7 @@ final class TransactionBugs {
                         .by(TRANSACTIONS, "        Outcome rejection = draft.unreadable", """
                                         draft.changed.forEach((key, next) -> {
                                             revision.nextEntry();
-                                            keys.setAll(java.util.Collections.singletonMap(key, next), List.of(key));
+                                            keys.setAll(java.util.Collections.singletonMap(key, next), List.of(key), null);
                                         });
                                         draft.changed.clear();
                                         draft.order.clear();
