@@ -93,7 +93,7 @@
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>14.6.0</checkstyle.version>
     <!-- The checks of Error Prone that are stricter than the style of this code, which compares identities on purpose. -->
-    <balsa.uncheckedStyles>-Xep:AnnotateFormatMethod:OFF -Xep:AvoidValueSetter:OFF -Xep:ExposedPrivateType:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:PreferCharsetOverload:OFF -Xep:ReferenceEquality:OFF -Xep:UnnamedVariable:OFF</balsa.uncheckedStyles>
+    <balsa.uncheckedStyles>-Xep:AnnotateFormatMethod:OFF -Xep:AvoidValueSetter:OFF -Xep:ExposedPrivateType:OFF -Xep:InlineFormatString:OFF -Xep:JUnitMethodInvoked:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NotJavadoc:OFF -Xep:PreferCharsetOverload:OFF -Xep:ReferenceEquality:OFF</balsa.uncheckedStyles>
 
     <!-- Most test code runs too briefly for the optimizing compiler to pay off. The long simulation has a JVM of its own.
          A metaspace that has to grow causes full collections. -->

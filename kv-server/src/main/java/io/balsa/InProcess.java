@@ -76,7 +76,7 @@ public final class InProcess implements AutoCloseable {
     /** Like {@code join}, which would throw in a full {@code ForkJoinPool} and leave the server running. */
     private static void await(CompletableFuture<?> future) {
         Semaphore done = new Semaphore(0);
-        var unused = future.whenComplete((result, failure) -> done.release());
+        var _ = future.whenComplete((result, failure) -> done.release());
         done.acquireUninterruptibly();
         future.join();
     }

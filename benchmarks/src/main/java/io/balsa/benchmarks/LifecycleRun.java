@@ -68,7 +68,7 @@ final class LifecycleRun {
                 client.lock().close();
             }
         }
-        var unused = burst();
+        var _ = burst();
     }
 
     Lifecycle run(String name, int round, StoreClient.Factory lightClients, Duration lightDuration) throws Exception {

@@ -71,7 +71,7 @@ final class RoundTrips {
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < settings.warmUp().toNanos()) {
             for (Call call : Call.values()) {
-                var unused = nanos(client, call);
+                var _ = nanos(client, call);
             }
         }
     }

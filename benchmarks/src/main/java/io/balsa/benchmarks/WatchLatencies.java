@@ -47,7 +47,7 @@ final class WatchLatencies {
                 clusters.add(cluster);
                 trials.add(warmUp(system, cluster));
             }
-            Address first = clusters.get(0).addresses().get(0);
+            Address first = clusters.getFirst().addresses().getFirst();
             ServerMetrics before = ServerMetrics.scrape(first);
             for (int watchers : watcherCounts) {
                 String who = watchers == 1 ? "one watcher" : "last of " + watchers + " watchers";

@@ -445,7 +445,7 @@ public final class ClientBuilder {
             throw new IllegalArgumentException(
                     "configure TLS with only one of PEM files, key stores and an SSLContext");
         }
-        Tls tls = new Tls(given.isEmpty() ? TlsFiles.NONE : given.get(0), plainText);
+        Tls tls = new Tls(given.isEmpty() ? TlsFiles.NONE : given.getFirst(), plainText);
         // Load the TLS context now if it will be needed. Otherwise, it is loaded on the first redirect to HTTPS.
         if (!given.isEmpty() || plainText.configured().stream().anyMatch(Endpoint::isTls)) {
             try {

@@ -56,7 +56,7 @@ public final class DistributedLock {
      * @return a copy of this lock with the new value
      */
     public DistributedLock value(String newValue) {
-        byte[] unused = Utf8.encode(Objects.requireNonNull(newValue, "value is null"), "value");
+        var _ = Utf8.encode(Objects.requireNonNull(newValue, "value is null"), "value");
         return new DistributedLock(parts, lock.withValue(newValue));
     }
 

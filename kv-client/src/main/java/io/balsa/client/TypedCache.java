@@ -59,7 +59,7 @@ public final class TypedCache<T> implements AutoCloseable {
         CompletableFuture<PrefixCache> loaded =
                 PrefixCache.open(watches, prefix.request, deadline, decoded, Function.identity());
         CompletableFuture<TypedCache<T>> result = Futures.map(loaded, raw -> new TypedCache<>(raw, decoded));
-        var unused = result.whenComplete((cache, failure) -> {
+        var _ = result.whenComplete((cache, failure) -> {
             if (failure != null) {
                 // A cancellation can come too late to stop the loading.
                 var unusedToo = loaded.thenAccept(PrefixCache::close);

@@ -27,7 +27,7 @@ final class BatchQueuesTest {
 
     @Test
     void fencedAndLeasedPutsAppendsAndSmallTransactionsShareABatch() {
-        var unused = calls.put("first", CallOption.lease(7));
+        var _ = calls.put("first", CallOption.lease(7));
         Sent first = calls.next("/v1/kv/first");
         List<CompletableFuture<?>> waiting = List.of(
                 client.putAsync("a", "v", CallOption.fence("job", 5), CallOption.ttl(TTL), CallOption.exactlyOnce()),
@@ -46,12 +46,12 @@ final class BatchQueuesTest {
     @Test
     void largeBulkWritesDelayNoSmallFencedPut() {
         for (int i = 0; i < 100; i++) {
-            var unused = client.putAsync("bulk", new byte[100_000], CallOption.exactlyOnce());
-            unused = client.putAsync("bulk", new byte[100_000], CallOption.fence("job", 5), CallOption.exactlyOnce());
+            var _ = client.putAsync("bulk", new byte[100_000], CallOption.exactlyOnce());
+            var _ = client.putAsync("bulk", new byte[100_000], CallOption.fence("job", 5), CallOption.exactlyOnce());
         }
         assertThat(calls.rest()).hasSize(8);
 
-        var unused = client.putAsync("checkpoint", "1", CallOption.fence("job", 5));
+        var _ = client.putAsync("checkpoint", "1", CallOption.fence("job", 5));
 
         calls.next("/v1/kv/checkpoint");
     }
@@ -60,7 +60,7 @@ final class BatchQueuesTest {
     void aCheckpointOvertakesSmallFencedPutsWithALongerDeadline() {
         CallOption fence = CallOption.fence("job", 5);
         for (int i = 0; i < 1_000; i++) {
-            var unused = client.putAsync(
+            var _ = client.putAsync(
                     "bulk",
                     new byte[15_000],
                     fence,
@@ -68,7 +68,7 @@ final class BatchQueuesTest {
                     CallOption.deadline(Duration.ofHours(1)));
         }
         Sent first = calls.rest().getFirst();
-        var unused = client.putAsync("checkpoint", "1", fence, CallOption.exactlyOnce());
+        var _ = client.putAsync("checkpoint", "1", fence, CallOption.exactlyOnce());
 
         first.respond(Response.written(2));
 
@@ -77,7 +77,7 @@ final class BatchQueuesTest {
 
     @Test
     void aSlowWriteDelaysNoAcquisitionReleaseRenewalOrReadingTransaction() {
-        var unused = calls.put("slow");
+        var _ = calls.put("slow");
         calls.next("/v1/kv/slow");
 
         var lock = client.lock("job").acquireAsync(TTL);
@@ -95,7 +95,7 @@ final class BatchQueuesTest {
     @Test
     void aSmallWriteOnASlowLinkHoldsBackTheNextForAnEighthOfItsDeadline() {
         CallOption deadline = CallOption.deadline(Duration.ofMillis(800));
-        var unused = client.appendAsync("first/", "v", deadline);
+        var _ = client.appendAsync("first/", "v", deadline);
         calls.next("/v1/kv?key=first");
         var unusedToo = client.appendAsync("second/", "v", deadline);
 
@@ -143,20 +143,20 @@ final class BatchQueuesTest {
     @Test
     void aTransactionOnASlowLinkDoesNotWaitForPlainPuts() {
         try (ScriptedCalls slow = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
-            var unused = slow.put("first");
+            var _ = slow.put("first");
             Sent first = slow.next("/v1/kv/first");
             slow.advanceMillis(50);
             first.respond(Response.written(1));
 
-            unused = slow.put("second");
+            var _ = slow.put("second");
             slow.next("/v1/kv/second");
-            unused = slow.put("third", CallOption.exactlyOnce());
+            var _ = slow.put("third", CallOption.exactlyOnce());
             assertThat(slow.rest()).isEmpty();
 
             var unusedToo =
                     ClientInternals.client(slow.parts).commitAsync(Txn.when().then(Txn.increment("n", 1)));
             slow.next("/v1/txn");
-            unused = slow.put("fourth", CallOption.exactlyOnce());
+            var _ = slow.put("fourth", CallOption.exactlyOnce());
             assertThat(slow.rest()).isEmpty();
             slow.calls.rejectNew();
             slow.calls.close();
@@ -166,16 +166,16 @@ final class BatchQueuesTest {
     @Test
     void plainPutsOnASlowLinkUseOneConnectionBesideOtherWrites() {
         try (ScriptedCalls slow = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
-            var unused = slow.put("first", CallOption.ttl(Duration.ofMinutes(1)));
+            var _ = slow.put("first", CallOption.ttl(Duration.ofMinutes(1)));
             Sent first = slow.next("/v1/kv/first");
             slow.advanceMillis(50);
             first.respond(Response.written(1));
-            unused = slow.put("expiring", CallOption.ttl(Duration.ofMinutes(1)));
+            var _ = slow.put("expiring", CallOption.ttl(Duration.ofMinutes(1)));
             slow.next("/v1/kv/expiring");
 
-            unused = slow.put("second", CallOption.exactlyOnce());
+            var _ = slow.put("second", CallOption.exactlyOnce());
             slow.next("/v1/kv/second");
-            unused = slow.put("third", CallOption.exactlyOnce());
+            var _ = slow.put("third", CallOption.exactlyOnce());
             assertThat(slow.rest()).isEmpty();
             slow.calls.rejectNew();
             slow.calls.close();
@@ -195,7 +195,7 @@ final class BatchQueuesTest {
     }
 
     private void release(int lease) {
-        var unused = calls.calls.startInternal(LeaseCalls.release(lease, calls.calls.defaults()));
+        var _ = calls.calls.startInternal(LeaseCalls.release(lease, calls.calls.defaults()));
     }
 
     private void respondAfter(int millis, Sent release) {
@@ -205,7 +205,7 @@ final class BatchQueuesTest {
 
     @Test
     void anUnansweredReleaseHoldsBackTheNextOnlyBriefly() {
-        var unused = calls.calls.startInternal(LeaseCalls.revoke(7, calls.calls.defaults()));
+        var _ = calls.calls.startInternal(LeaseCalls.revoke(7, calls.calls.defaults()));
         calls.next("/v1/leases/7?");
         var unusedToo = calls.calls.startInternal(LeaseCalls.revoke(8, calls.calls.defaults()));
         assertThat(calls.rest()).isEmpty();

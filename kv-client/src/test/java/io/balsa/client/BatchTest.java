@@ -276,7 +276,7 @@ final class BatchTest extends BatchFixture {
         awaitInFlight(client.putAsync("k", "v"));
         CountDownLatch blocked = new CountDownLatch(1);
         CountDownLatch unblock = new CountDownLatch(1);
-        var unused = client.putAsync("k1", "v").thenAccept(result -> {
+        var _ = client.putAsync("k1", "v").thenAccept(result -> {
             blocked.countDown();
             awaitQuietly(unblock);
         });

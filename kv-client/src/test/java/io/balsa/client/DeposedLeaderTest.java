@@ -29,7 +29,7 @@ final class DeposedLeaderTest {
         second = new FakeServer(request -> Response.drop()).scriptingEverything();
         client = clock.client(first.url(), second.url()).discovery(false).build();
         client.put("k", "v");
-        var unused = client.get("k");
+        var _ = client.get("k");
         Await.until(() -> ClientInternals.requestsInFlight(client) == 0);
         first.script(request -> {
             resumed.await();
@@ -73,7 +73,7 @@ final class DeposedLeaderTest {
 
     @Test
     void watchMovesWithTheCalls() {
-        var unused = client.watchAsync(Watched.prefix(""), changes -> {});
+        var _ = client.watchAsync(Watched.prefix(""), changes -> {});
         Await.until(() -> count(first, "/v1/watch") == 1);
 
         var unusedToo = failOverWithAWriteInFlight();

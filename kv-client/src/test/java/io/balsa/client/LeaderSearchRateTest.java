@@ -26,7 +26,7 @@ final class LeaderSearchRateTest {
     }
 
     private void renew(Duration deadline) {
-        var unused = client.parts
+        var _ = client.parts
                 .leases()
                 .renew(
                         1,
@@ -57,7 +57,7 @@ final class LeaderSearchRateTest {
 
     @Test
     void aSearchEndsWithItsLastCall() {
-        var unused = client.put("k", CallOption.deadline(Duration.ofSeconds(2)));
+        var _ = client.put("k", CallOption.deadline(Duration.ofSeconds(2)));
         client.advanceMillis(4_000);
         assertThat(client.rest()).anyMatch(sent -> sent.target.equals("/v1/status"));
 
@@ -67,7 +67,7 @@ final class LeaderSearchRateTest {
 
     @Test
     void aPromptConfirmationIsRepeatedButASlowOneDelaysTheNextSearch() {
-        var unused = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
+        var _ = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
         client.next("/v1/kv/k");
         client.advanceMillis(130);
         confirmTheLeader(client.rest());
@@ -81,7 +81,7 @@ final class LeaderSearchRateTest {
 
     /** Lets a search take about 300 ms, which starts a pause of 2.4 s. */
     private void stallOnce() {
-        var unused = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
+        var _ = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
         ScriptedCalls.Sent put = client.next("/v1/kv/k");
         client.advanceMillis(420);
         confirmTheLeader(client.rest());
@@ -91,7 +91,7 @@ final class LeaderSearchRateTest {
     @Test
     void aWriteNoticesAHangSoonAfterAStall() {
         stallOnce();
-        var unused = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
+        var _ = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
         client.next("/v1/kv/k");
         client.advanceMillis(500);
         assertThat(client.rest()).isEmpty();
@@ -102,7 +102,7 @@ final class LeaderSearchRateTest {
     @Test
     void aWriteAfterAStallSearchesAsSoonAsAnotherServerHasALaterTerm() {
         stallOnce();
-        var unused = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
+        var _ = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
         client.next("/v1/kv/k");
         client.advanceMillis(300);
         assertThat(client.rest()).isEmpty();

@@ -65,7 +65,7 @@ final class TrainingRun {
         try (BalsaClient client =
                 BalsaClient.builder().endpoints(endpoints).deadline(TIMEOUT).build()) {
             for (int i = 0; i < endpoints.size(); i++) {
-                var unused = client.cached("key"); // The watches are spread over the servers.
+                var _ = client.cached("key"); // The watches are spread over the servers.
             }
             for (String leader : List.of("n1", "n2")) {
                 client.transferLeadership(leader);

@@ -63,7 +63,7 @@ public final class LinearizabilityChecker {
                 .filter(LinearizabilityChecker::reportsStoreRevision)
                 .toList());
         for (List<Operation> keyOperations : byKey.values()) {
-            if (explanation.isEmpty() && !keyOperations.get(0).reportsStoreRevision()) {
+            if (explanation.isEmpty() && !keyOperations.getFirst().reportsStoreRevision()) {
                 explanation = checkRevisionOrder(keyOperations);
             }
         }

@@ -286,7 +286,7 @@ final class Leader extends RaftRole {
             for (LogEntry entry : entries) {
                 bytes += entry.sizeBytes();
             }
-            progress.sent(entries.get(entries.size() - 1).index(), bytes);
+            progress.sent(entries.getLast().index(), bytes);
             sent = true;
         }
         return sent;

@@ -17,7 +17,7 @@ final class Memberships {
     }
 
     Membership latest() {
-        return known.get(known.size() - 1);
+        return known.getLast();
     }
 
     void appended(Membership membership) {
@@ -28,14 +28,14 @@ final class Memberships {
     /** Drops the memberships at or after {@code index}, where the log was truncated. */
     void truncatedFrom(long index) {
         while (known.size() > 1 && latest().revision() >= index) {
-            known.remove(known.size() - 1);
+            known.removeLast();
         }
     }
 
     /** Drops the memberships that were superseded at or before {@code index}: applied entries are never overwritten. */
     void applied(long index) {
         while (known.size() > 1 && known.get(1).revision() <= index) {
-            known.remove(0);
+            known.removeFirst();
         }
     }
 
@@ -45,9 +45,9 @@ final class Memberships {
      * @param recorded the snapshot's membership, or null if the initial membership was never changed
      */
     void installed(@Nullable Membership recorded, long lastIncluded) {
-        Membership initial = recorded == null ? known.get(0) : recorded;
+        Membership initial = recorded == null ? known.getFirst() : recorded;
         known.removeIf(membership -> membership.revision() <= lastIncluded);
-        known.add(0, initial);
+        known.addFirst(initial);
     }
 
     /** Sets the cluster's initial membership unless a membership is already known, and returns whether it did so. */

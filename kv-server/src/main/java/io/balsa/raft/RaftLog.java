@@ -173,8 +173,8 @@ final class RaftLog {
     }
 
     private void truncateFrom(long index) {
-        while (!cached.isEmpty() && cached.get(cached.size() - 1).index() >= index) {
-            cachedBytes -= cached.remove(cached.size() - 1).sizeBytes();
+        while (!cached.isEmpty() && cached.getLast().index() >= index) {
+            cachedBytes -= cached.removeLast().sizeBytes();
         }
         last = idAt(index - 1);
         memberships.truncatedFrom(index);
@@ -199,7 +199,9 @@ final class RaftLog {
         if (firstIndex < firstCachedIndex) {
             List<LogEntry> entries = stored.read(firstIndex, Math.min(lastIndex, firstCachedIndex - 1), bytesMax);
             Check.that(
-                    !entries.isEmpty() && entries.get(0).index() == firstIndex, "the disk lost entry %d", firstIndex);
+                    !entries.isEmpty() && entries.getFirst().index() == firstIndex,
+                    "the disk lost entry %d",
+                    firstIndex);
             return entries;
         }
         int from = (int) (firstIndex - firstCachedIndex);

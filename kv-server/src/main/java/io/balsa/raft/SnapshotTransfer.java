@@ -78,8 +78,8 @@ final class SnapshotTransfer {
     /** Records that the follower has stored {@code offset} bytes. A repeated offset may trigger a retransmission. */
     void stored(long offset) {
         boolean progress = false;
-        while (!unacked.isEmpty() && unacked.get(0).endOffset() <= offset) {
-            ackedOffset = unacked.remove(0).endOffset();
+        while (!unacked.isEmpty() && unacked.getFirst().endOffset() <= offset) {
+            ackedOffset = unacked.removeFirst().endOffset();
             sent = Math.max(0, sent - 1);
             progress = true;
         }

@@ -40,10 +40,9 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
     /** Starts the checks. {@code fileChecks} share the thread, because they too may block on the disk. */
     void start(Runnable... fileChecks) {
         for (Runnable check : fileChecks) {
-            var unused = thread.scheduleWithFixedDelay(check, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = thread.scheduleWithFixedDelay(check, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         }
-        var unused =
-                thread.scheduleWithFixedDelay(this::checkAndLogErrors, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::checkAndLogErrors, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -91,7 +90,7 @@ final class DiskSpaceMonitor implements SpaceStatus, AutoCloseable {
     public void close() {
         thread.shutdownNow();
         try {
-            var unused = thread.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+            var _ = thread.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -558,7 +558,7 @@ public final class Server implements AutoCloseable {
         try {
             http.abort();
             etcd.abort();
-            var unused = peers.transport().close();
+            var _ = peers.transport().close();
         } catch (RejectedExecutionException closed) {
             // The event loops have already stopped, which closed their connections.
         }

@@ -104,7 +104,7 @@ public final class LmdbJournal implements AutoCloseable {
     }
 
     private Election read(ByteBuffer stored) {
-        return ElectionCodec.decode(verifiedPayload(file, stored)).get(0);
+        return ElectionCodec.decode(verifiedPayload(file, stored)).getFirst();
     }
 
     /** Verifies a record's checksum and returns a copy of its payload. */

@@ -62,7 +62,7 @@ final class HandshakeTasks extends ChannelInboundHandlerAdapter implements Execu
         if (tls != null && tls.handshakeFuture().isSuccess()) {
             context.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         } else {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

@@ -38,7 +38,7 @@ public record PeerCertificate(List<String> names, boolean mayLogIn) {
 
     /** Returns the name of the user that this certificate authenticates, or null if there is none. */
     public @Nullable String user() {
-        return mayLogIn && !names.isEmpty() ? names.get(0) : null;
+        return mayLogIn && !names.isEmpty() ? names.getFirst() : null;
     }
 
     /** Returns the subject alternative names whose RFC 5280 tags are among {@code types}. */
@@ -47,7 +47,7 @@ public record PeerCertificate(List<String> names, boolean mayLogIn) {
         try {
             Collection<List<?>> all = certificate.getSubjectAlternativeNames();
             for (List<?> name : all == null ? List.<List<?>>of() : all) {
-                if (types.contains(name.get(0))) {
+                if (types.contains(name.getFirst())) {
                     names.add(String.valueOf(name.get(1)));
                 }
             }

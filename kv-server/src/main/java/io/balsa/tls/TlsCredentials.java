@@ -60,8 +60,9 @@ record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X509Cert
         List<X509Certificate> certificates = files.certificate().certificates();
         CertifiedKey own = CertifiedKey.match(key, certificates)
                 .orElseThrow(() -> new IOException(files.key().path() + " is not the key of the certificate in "
-                        + files.certificate().path() + ", which is for " + PeerCertificate.of(certificates.get(0))));
-        String error = Validity.errorOf(own.chain().get(0), now);
+                        + files.certificate().path() + ", which is for "
+                        + PeerCertificate.of(certificates.getFirst())));
+        String error = Validity.errorOf(own.chain().getFirst(), now);
         if (error != null) {
             throw new IOException(files.certificate().path() + ": " + error);
         }
@@ -77,6 +78,6 @@ record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X509Cert
     }
 
     X509Certificate certificate() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 }

@@ -33,7 +33,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
             handshakeTimeout = context.executor()
                     .schedule(
                             () -> {
-                                var unused = context.close();
+                                var _ = context.close();
                             },
                             TlsPort.HANDSHAKE_MILLIS_MAX,
                             TimeUnit.MILLISECONDS);

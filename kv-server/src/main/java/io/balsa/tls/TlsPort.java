@@ -53,7 +53,7 @@ public final class TlsPort implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
-        var unused = threads.scheduleWithFixedDelay(reloader::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = threads.scheduleWithFixedDelay(reloader::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns whether plaintext connections are accepted too. */

@@ -72,6 +72,6 @@ final class CommitNoticeInvariants implements Checks {
     }
 
     private Term term(long number) {
-        return terms.computeIfAbsent(number, unused -> new Term());
+        return terms.computeIfAbsent(number, _ -> new Term());
     }
 }

@@ -36,7 +36,7 @@ public record NamedPipe(Path path) {
 
     /** Delivers the bytes to the next reader. */
     public void offer(byte[] bytes) {
-        var unused = inBackground(() -> Files.write(path, bytes));
+        var _ = inBackground(() -> Files.write(path, bytes));
     }
 
     public void assertIsStillAPipe() throws IOException {

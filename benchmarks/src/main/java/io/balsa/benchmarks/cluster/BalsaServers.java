@@ -133,7 +133,7 @@ public final class BalsaServers implements ServerKind {
     @Override
     public boolean formCluster(List<Address> all, Tuning tuning) {
         return !features.contains(Feature.HISTORY)
-                || !Http.put(all.get(0).clientUrl() + "/v1/history", "{\"enabled\":true}")
+                || !Http.put(all.getFirst().clientUrl() + "/v1/history", "{\"enabled\":true}")
                         .isEmpty();
     }
 

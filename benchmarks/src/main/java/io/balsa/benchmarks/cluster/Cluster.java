@@ -104,7 +104,7 @@ public final class Cluster implements AutoCloseable {
         }
         if (System.nanoTime() - begin > START_MAX.toNanos()) {
             throw new IOException(
-                    kind.name() + " accepted no write within " + START_MAX + ":\n" + logTail(members.get(0)));
+                    kind.name() + " accepted no write within " + START_MAX + ":\n" + logTail(members.getFirst()));
         }
         LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }

@@ -77,7 +77,7 @@ public final class EtcdServers implements ServerKind {
                 "--initial-advertise-peer-urls=" + peerUrl(all.get(self.number() - 1)),
                 "--initial-cluster=" + peers,
                 "--initial-cluster-state=new",
-                "--initial-cluster-token=" + all.get(0).peerPort(),
+                "--initial-cluster-token=" + all.getFirst().peerPort(),
                 "--logger=zap"));
         command.addAll(extra(tuning));
         if (tls != null) {

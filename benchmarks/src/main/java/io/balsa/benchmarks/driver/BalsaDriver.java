@@ -71,7 +71,7 @@ final class BalsaDriver implements Driver, Reader {
             if (kind == Kind.PUT) {
                 client.put(key(key), values.next());
             } else {
-                var unused = client.list(ListQuery.prefix(Keys.PREFIX)).toList();
+                var _ = client.list(ListQuery.prefix(Keys.PREFIX)).toList();
             }
             completion.done();
         } catch (BalsaException failure) {

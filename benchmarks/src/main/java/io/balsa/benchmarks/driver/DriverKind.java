@@ -28,7 +28,7 @@ public enum DriverKind {
         @Override
         public Driver open(Route route, int clients, Values values) {
             Address follower = route.all()
-                    .get((route.all().indexOf(route.preferred().get(0)) + 1)
+                    .get((route.all().indexOf(route.preferred().getFirst()) + 1)
                             % route.all().size());
             return new BalsaDriver(
                     BalsaClient.builder().endpoints(follower.clientUrl()).discovery(false),
@@ -55,7 +55,7 @@ public enum DriverKind {
     LIGHT_GRPC {
         @Override
         public Driver open(Route route, int clients, Values values) throws IOException, InterruptedException {
-            return light(route, route.preferred().get(0).client(), values);
+            return light(route, route.preferred().getFirst().client(), values);
         }
 
         @Override
@@ -66,7 +66,7 @@ public enum DriverKind {
     LIGHT_GRPC_ON_BALSA {
         @Override
         public Driver open(Route route, int clients, Values values) throws IOException, InterruptedException {
-            return light(route, BalsaServers.etcdSocket(route.preferred().get(0)), values);
+            return light(route, BalsaServers.etcdSocket(route.preferred().getFirst()), values);
         }
 
         @Override

@@ -109,8 +109,8 @@ final class EtcdDriver implements Driver, Reader {
     }
 
     private static long modRevision(TxnResponse answer) {
-        GetResponse read = answer.getGetResponses().get(0);
-        return read.getKvs().isEmpty() ? 0 : read.getKvs().get(0).getModRevision();
+        GetResponse read = answer.getGetResponses().getFirst();
+        return read.getKvs().isEmpty() ? 0 : read.getKvs().getFirst().getModRevision();
     }
 
     @Override
@@ -118,7 +118,7 @@ final class EtcdDriver implements Driver, Reader {
         return kv.get(key(key), LINEARIZABLE)
                 .thenApply(answer -> answer.getKvs().isEmpty()
                         ? ""
-                        : answer.getKvs().get(0).getValue().toString(StandardCharsets.US_ASCII));
+                        : answer.getKvs().getFirst().getValue().toString(StandardCharsets.US_ASCII));
     }
 
     private static ByteSequence key(long key) {

@@ -8,7 +8,7 @@ public final class Outcomes {
     private Outcomes() {}
 
     public static void report(CompletionStage<?> call, Completion completion) {
-        var unused = call.whenComplete((response, failure) -> {
+        var _ = call.whenComplete((response, failure) -> {
             if (failure == null) {
                 completion.done();
             } else {

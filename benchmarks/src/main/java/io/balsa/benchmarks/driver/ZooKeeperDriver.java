@@ -185,7 +185,7 @@ final class ZooKeeperDriver implements Driver, Reader {
     }
 
     private void createParents() throws InterruptedException {
-        ZooKeeper first = sessions.get(0).zooKeeper;
+        ZooKeeper first = sessions.getFirst().zooKeeper;
         for (String path : List.of(PARENT, PARENT + "/" + Keys.HOT)) {
             CountDownLatch created = new CountDownLatch(1);
             first.create(

@@ -144,7 +144,7 @@ public final class Elections implements Callable<Integer> {
                     algorithms.size() == 1 && scenarios.size() == 1 && nodes.size() == 1,
                     "--seed requires one --algorithm, one --scenario and at most one --nodes");
             check(csv == null, "--csv cannot be combined with --seed");
-            printTrace(out, algorithms.get(0), scenarios.get(0), nodes.get(0), seed);
+            printTrace(out, algorithms.getFirst(), scenarios.getFirst(), nodes.getFirst(), seed);
         } else {
             check(svg == null, "--svg requires --seed");
             compare(out);

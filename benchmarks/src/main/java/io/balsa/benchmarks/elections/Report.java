@@ -55,7 +55,7 @@ final class Report {
 
     private String seeds() {
         return String.format(
-                Locale.ROOT, "%,d seeds each", tallies.get(0).findings().size());
+                Locale.ROOT, "%,d seeds each", tallies.getFirst().findings().size());
     }
 
     /** Returns a table with one row per algorithm. */
@@ -91,7 +91,7 @@ final class Report {
             List<Tally> its = of(algorithm);
             if (!its.isEmpty()) {
                 Tally all = all(its);
-                Tally election = its.get(0);
+                Tally election = its.getFirst();
                 table.row(
                         algorithm.toString(),
                         all.percentWith(Measure.OLD_ORDERS_DONE) + " %",
@@ -108,7 +108,7 @@ final class Report {
     }
 
     private static Tally all(List<Tally> some) {
-        Tally first = some.get(0);
+        Tally first = some.getFirst();
         List<Findings> findings = new ArrayList<>();
         some.forEach(tally -> findings.addAll(tally.findings()));
         return new Tally(first.algorithm(), first.scenario(), first.nodes(), first.firstSeed(), findings);

@@ -32,7 +32,7 @@ enum Scenario {
     DEAF("a follower can send messages but not receive them") {
         @Override
         void strike(Faults faults) {
-            int deaf = faults.others().get(0);
+            int deaf = faults.others().getFirst();
             faults.cut(faults.leader().id(), deaf);
             faults.others().forEach(other -> faults.cut(other, deaf));
             faults.healLater();

@@ -61,7 +61,7 @@ final class EtcdInstance extends Instance {
             connection = null;
             watches = false;
             failed.close();
-            var unused = loop.schedule(
+            var _ = loop.schedule(
                     this::start, ThreadLocalRandom.current().nextLong(RETRY_MILLIS_MAX), TimeUnit.MILLISECONDS);
         }
     }
@@ -173,7 +173,7 @@ final class EtcdInstance extends Instance {
                 return;
             }
             renewed(sentAtNanos);
-            var unused = loop.schedule(this::renew, RENEWAL_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::renew, RENEWAL_MILLIS, TimeUnit.MILLISECONDS);
         }
 
         private void renew() {

@@ -52,7 +52,7 @@ public final class Generator {
                     .create(number, numbers[4], generator.loop, servers, security, lossesToLog));
         }
         for (Instance instance : instances) {
-            var unused = generator.loop.schedule(
+            var _ = generator.loop.schedule(
                     instance::start, (long) numbers[3] * instance.number / numbers[0], TimeUnit.MILLISECONDS);
         }
         generator.tick(System.nanoTime());
@@ -63,7 +63,7 @@ public final class Generator {
     private void tick(long dueNanos) {
         long now = System.nanoTime();
         latenessNanos.accumulateAndGet(now - dueNanos, Math::max);
-        var unused = loop.schedule(() -> tick(now + TICK_NANOS), TICK_NANOS, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(() -> tick(now + TICK_NANOS), TICK_NANOS, TimeUnit.NANOSECONDS);
     }
 
     private void respond(List<Instance> instances) throws IOException {

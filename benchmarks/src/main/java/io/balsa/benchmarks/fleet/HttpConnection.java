@@ -69,7 +69,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     void send(String request, boolean isStream, Consumer<Reply> then) {
         listener = then;
         streams = isStream;
-        var unused = connected.addListener(done -> {
+        var _ = connected.addListener(done -> {
             if (channel.isActive()) {
                 var unusedToo = channel.writeAndFlush(ByteBufUtil.writeAscii(channel.alloc(), request));
             } else {
@@ -84,7 +84,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     /** Closes the connection, and fails its request. */
     void close() {
-        var unused = channel.close();
+        var _ = channel.close();
         finish(Reply.FAILED);
     }
 

@@ -92,8 +92,8 @@ final class Pools {
     }
 
     private HttpConnection idleOrNew(Lane lane, int server) {
-        while (!idle.isEmpty() && System.nanoTime() - idle.get(0).sinceNanos() > IDLE_NANOS_MAX) {
-            idle.remove(0).connection().close();
+        while (!idle.isEmpty() && System.nanoTime() - idle.getFirst().sinceNanos() > IDLE_NANOS_MAX) {
+            idle.removeFirst().connection().close();
         }
         for (int i = idle.size() - 1; i >= 0; i--) {
             Idle candidate = idle.get(i);

@@ -31,7 +31,7 @@ final class RenewalRound {
 
     void send() {
         if (renewals.size() == 1) {
-            carrier.send(renewals.get(0).request, renewals.get(0).then);
+            carrier.send(renewals.getFirst().request, renewals.getFirst().then);
             return;
         }
         String body = renewals.stream()

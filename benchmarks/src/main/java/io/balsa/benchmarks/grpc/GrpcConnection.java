@@ -71,7 +71,7 @@ public final class GrpcConnection implements Calls, AutoCloseable {
                 .handler(http2)
                 .connect(server)
                 .channel();
-        var unused = channel.closeFuture().addListener(closed -> ready.complete(false));
+        var _ = channel.closeFuture().addListener(closed -> ready.complete(false));
     }
 
     /** Waits until calls can start. */
@@ -84,7 +84,7 @@ public final class GrpcConnection implements Calls, AutoCloseable {
 
     /** Runs one of the tasks on the connection's thread, once it is connected or has failed to. */
     public void whenReady(Runnable then, Runnable onFailure) {
-        var unused = ready.thenAcceptAsync(isReady -> (isReady ? then : onFailure).run(), loop);
+        var _ = ready.thenAcceptAsync(isReady -> (isReady ? then : onFailure).run(), loop);
     }
 
     /** Runs a task on the connection's thread. */
@@ -141,7 +141,7 @@ public final class GrpcConnection implements Calls, AutoCloseable {
         byte[] message = request.toByteArray();
         byte[] prefix = new byte[ResponseStream.PREFIX_BYTES];
         ByteBuffer.wrap(prefix).putInt(1, message.length);
-        var unused = http2.encoder()
+        var _ = http2.encoder()
                 .writeData(context, id, Unpooled.wrappedBuffer(prefix, message), 0, lastRequest, context.newPromise())
                 .addListener(written -> {
                     if (!written.isSuccess()) {
@@ -182,7 +182,7 @@ public final class GrpcConnection implements Calls, AutoCloseable {
 
     @Override
     public void close() {
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     private final class Frames extends Http2FrameAdapter {

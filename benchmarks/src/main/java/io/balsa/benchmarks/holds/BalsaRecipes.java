@@ -22,7 +22,7 @@ final class BalsaRecipes implements Recipes {
     BalsaRecipes(List<String> servers, Duration ttl) {
         List<String> urls = servers.stream().map(server -> "http://" + server).toList();
         this.client = BalsaClient.builder().endpoints(urls).build();
-        this.leader = urls.get(0);
+        this.leader = urls.getFirst();
         this.ttl = ttl;
     }
 
@@ -39,7 +39,7 @@ final class BalsaRecipes implements Recipes {
     @Override
     public CompletableFuture<?> campaign(String name) {
         CompletableFuture<Held> leads = new CompletableFuture<>();
-        var unused = client.lock(relative(name)).ttl(ttl).elect(held -> {
+        var _ = client.lock(relative(name)).ttl(ttl).elect(held -> {
             leads.complete(held);
             held.lost().get();
         });

@@ -68,12 +68,12 @@ public final class ClientProcess implements AutoCloseable {
             switch (Request.valueOf(line)) {
                 case CONNECT -> {
                     clients.add(library.connect(servers, TTL));
-                    var unused = clients.get(0).count(Hold.REGISTRATIONS);
+                    var _ = clients.getFirst().count(Hold.REGISTRATIONS);
                 }
-                case TAKE -> taken = clients.get(0).take(hold, count);
+                case TAKE -> taken = clients.getFirst().take(hold, count);
                 case AWAIT -> taken.get(HoldTrial.WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
                 case THREADS -> {}
-                case LEAVE -> clients.remove(0).leave();
+                case LEAVE -> clients.removeFirst().leave();
             }
             System.out.println(ManagementFactory.getThreadMXBean().getThreadCount());
         }

@@ -122,7 +122,7 @@ final class CuratorRecipes implements Recipes {
         closers.invokeAll(closes);
         closers.shutdown();
         waiters.shutdownNow();
-        var unused = waiters.awaitTermination(1, TimeUnit.MINUTES);
+        var _ = waiters.awaitTermination(1, TimeUnit.MINUTES);
         client.close();
     }
 }

@@ -45,7 +45,7 @@ record HoldTrial(
             awaitEntries(entries());
             millis.add((System.nanoTime() - begin) / 1e6);
         }
-        add("take in a new JVM, ms", millis.get(0));
+        add("take in a new JVM, ms", millis.getFirst());
         if (rounds > 1) {
             results.accept("take again, ms", Markdown.spread(Spread.of(millis.subList(1, rounds))));
         }

@@ -15,8 +15,8 @@ enum Library {
     Recipes connect(List<String> servers, Duration ttl) throws Exception {
         return switch (this) {
             case BALSA, OTHER -> new BalsaRecipes(servers, ttl);
-            case ETCD -> new EtcdRecipes(servers.get(0), ttl);
-            case ZOOKEEPER -> new CuratorRecipes(servers.get(0), ttl);
+            case ETCD -> new EtcdRecipes(servers.getFirst(), ttl);
+            case ZOOKEEPER -> new CuratorRecipes(servers.getFirst(), ttl);
         };
     }
 }

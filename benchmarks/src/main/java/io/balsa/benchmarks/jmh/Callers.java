@@ -45,7 +45,7 @@ final class Callers {
                     break;
                 }
                 if (!call.isDone()) {
-                    var unused = call.whenComplete((result, thrown) -> {
+                    var _ = call.whenComplete((result, thrown) -> {
                         record(caller, thrown);
                         run(caller);
                     });

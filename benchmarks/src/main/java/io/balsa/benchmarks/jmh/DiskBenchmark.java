@@ -76,7 +76,7 @@ public class DiskBenchmark {
             plain.write(zeros.clear(), at);
         }
         plain.force(true);
-        int bytes = batch * commands.get(0).remaining();
+        int bytes = batch * commands.getFirst().remaining();
         block = ByteBuffer.allocateDirect((bytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES);
     }
 

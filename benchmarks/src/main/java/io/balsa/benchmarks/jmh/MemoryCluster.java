@@ -74,9 +74,9 @@ final class MemoryCluster {
 
     private void elect() {
         for (int tick = 0; tick < TICKS_UNTIL_ELECTED_MAX; tick++) {
-            loops.get(0).turn(List.of(RaftLoop::tick));
+            loops.getFirst().turn(List.of(RaftLoop::tick));
             settle();
-            if (loops.get(0).status().isLeader()) {
+            if (loops.getFirst().status().isLeader()) {
                 return;
             }
         }
@@ -96,7 +96,7 @@ final class MemoryCluster {
         for (ByteBuffer command : commands) {
             inputs.add(loop -> loop.write(command.duplicate(), TIMEOUT_TICKS, this::answer));
         }
-        loops.get(0).turn(inputs);
+        loops.getFirst().turn(inputs);
         int turns = 1 + settle();
         if (answered != commands.size()) {
             throw new IllegalStateException(answered + " of " + commands.size() + " writes were answered");

@@ -29,8 +29,8 @@ public final class MemoryStorage implements Storage {
         if (newEntries.isEmpty()) {
             return;
         }
-        if (!entries.isEmpty() && newEntries.get(0).index() <= last().index()) {
-            int kept = (int) (newEntries.get(0).index() - entries.get(0).index());
+        if (!entries.isEmpty() && newEntries.getFirst().index() <= last().index()) {
+            int kept = (int) (newEntries.getFirst().index() - entries.getFirst().index());
             entries.subList(kept, entries.size()).clear();
         }
         entries.addAll(newEntries);
@@ -66,9 +66,7 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public EntryId last() {
-        return entries.isEmpty()
-                ? lastCompacted
-                : entries.get(entries.size() - 1).id();
+        return entries.isEmpty() ? lastCompacted : entries.getLast().id();
     }
 
     @Override
@@ -92,6 +90,6 @@ public final class MemoryStorage implements Storage {
     }
 
     private LogEntry at(long index) {
-        return entries.get((int) (index - entries.get(0).index()));
+        return entries.get((int) (index - entries.getFirst().index()));
     }
 }

@@ -64,7 +64,7 @@ public record Workload(String name, List<Kind> kinds, int valueBytes, boolean us
     }
 
     Kind pick(SplittableRandom random) {
-        return kinds.size() == 1 ? kinds.get(0) : kinds.get(random.nextInt(kinds.size()));
+        return kinds.size() == 1 ? kinds.getFirst() : kinds.get(random.nextInt(kinds.size()));
     }
 
     /** Returns this workload's value size, or {@code given} if it has none. */

@@ -43,7 +43,7 @@ public final class Holder {
                             .campaign(election(ProcessHandle.current().pid(), i))
                             .join()
                     instanceof Held held) {
-                var unused = held.lost().thenRun(() -> System.err.println("holder: " + held));
+                var _ = held.lost().thenRun(() -> System.err.println("holder: " + held));
             }
             // Stagger the clients, so that their renewals are spread out like those of independent programs.
             Thread.sleep(ttl.toMillis() / 3 / elections);

@@ -64,7 +64,7 @@ enum Recipe {
         return switch (this) {
             case BALSA -> requested;
             case ETCD -> tuning == Tuning.TIGHT ? requested : Math.max(2, requested);
-            case ZOOKEEPER -> tuning == Tuning.TIGHT ? Math.min(4, requested) : Math.min(40, Math.max(4, requested));
+            case ZOOKEEPER -> tuning == Tuning.TIGHT ? Math.min(4, requested) : Math.clamp(requested, 4, 40);
         };
     }
 

@@ -141,7 +141,7 @@ public final class Operations implements Comparison {
                     .filter(Objects::nonNull)
                     .forEach(missing::add);
             if (other != null) {
-                var unused = new Checkout(other).clientJar();
+                var _ = new Checkout(other).clientJar();
             }
             return missing;
         } catch (IllegalArgumentException | IOException invalid) {

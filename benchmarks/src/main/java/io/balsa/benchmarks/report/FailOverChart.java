@@ -37,7 +37,7 @@ final class FailOverChart {
     }
 
     private static void bar(StringBuilder svg, int y, List<Outage> runs, double longest) {
-        Outage any = runs.get(0);
+        Outage any = runs.getFirst();
         Spread millis = Spread.of(runs.stream().map(Outage::gapMillis).toList());
         double end = BARS_LEFT + BARS_WIDTH * millis.median() / longest;
         Plot.label(svg, BARS_LEFT - 8, y, "end", Plot.escape(name(any)));

@@ -24,7 +24,7 @@ final class LifecycleReport {
     Markdown table() {
         Markdown table = Markdown.table(cells("", bySystem.keySet().stream().map(SystemNames::of)));
         row(table, "Start to first write, s", Lifecycle::startSeconds);
-        int seconds = bySystem.values().iterator().next().get(0).light().seconds();
+        int seconds = bySystem.values().iterator().next().getFirst().light().seconds();
         lightRows(
                 table,
                 "first " + Math.min(seconds, Lifecycle.Light.EARLY_SECONDS),
@@ -52,7 +52,7 @@ final class LifecycleReport {
     }
 
     private void burstRows(Markdown table, String name, Function<Lifecycle, Lifecycle.Burst> burst) {
-        int lastWindow = burst.apply(bySystem.values().iterator().next().get(0))
+        int lastWindow = burst.apply(bySystem.values().iterator().next().getFirst())
                         .completed()
                         .size()
                 - Lifecycle.Burst.WINDOW_SECONDS;
@@ -84,7 +84,7 @@ final class LifecycleReport {
 
     /** Draws the two bursts end to end. The failover takes no space, so that the systems' curves align. */
     Plot plot() {
-        Lifecycle any = bySystem.values().iterator().next().get(0);
+        Lifecycle any = bySystem.values().iterator().next().getFirst();
         Plot plot = Plot.overTime(
                 (any.workload().endsWith("kubernetes") ? "A Kubernetes-like burst" : "A burst of puts and gets")
                         + " on a new cluster, and on its next leader",

@@ -47,7 +47,7 @@ public final class Machine {
     }
 
     private static double memoryBytes() throws IOException {
-        String total = Files.readAllLines(Path.of("/proc/meminfo")).get(0).replaceAll("\\D", "");
+        String total = Files.readAllLines(Path.of("/proc/meminfo")).getFirst().replaceAll("\\D", "");
         return Double.parseDouble(total) * 1024;
     }
 

@@ -17,9 +17,9 @@ public final class Markdown {
     }
 
     public Markdown row(String... cells) {
-        if (cells.length != rows.get(0).size()) {
+        if (cells.length != rows.getFirst().size()) {
             throw new IllegalArgumentException(
-                    cells.length + " cells in a table of " + rows.get(0).size());
+                    cells.length + " cells in a table of " + rows.getFirst().size());
         }
         rows.add(List.of(cells));
         return this;
@@ -31,7 +31,7 @@ public final class Markdown {
 
     @Override
     public String toString() {
-        int columns = rows.get(0).size();
+        int columns = rows.getFirst().size();
         int[] widths = new int[columns];
         for (List<String> row : rows) {
             for (int i = 0; i < columns; i++) {

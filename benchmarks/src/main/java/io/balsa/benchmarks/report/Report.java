@@ -294,7 +294,7 @@ public final class Report {
     }
 
     private long mostUsualKeys() {
-        return results.runs().isEmpty() ? 0 : results.runs().get(0).keys();
+        return results.runs().isEmpty() ? 0 : results.runs().getFirst().keys();
     }
 
     private void put(String file, Plot plot) {

@@ -65,12 +65,12 @@ final class Experiment implements AutoCloseable {
         cluster.awaitAllServing();
         startClients(SHORT_TTL);
         startClients(LONG_TTL);
-        Leadership before = StoreClient.retry(clients.get(0)::leadership);
+        Leadership before = StoreClient.retry(clients.getFirst()::leadership);
         warmUp(warmUp);
         Measurement measured = measure(seconds);
         long shortLocksLost = StoreClient.lostLocks(clients.subList(0, NODES));
         long longLocksLost = StoreClient.lostLocks(clients.subList(NODES, clients.size()));
-        Leadership after = StoreClient.retry(clients.get(0)::leadership);
+        Leadership after = StoreClient.retry(clients.getFirst()::leadership);
         Counts counts = new Counts(
                 shortLocksLost,
                 longLocksLost,

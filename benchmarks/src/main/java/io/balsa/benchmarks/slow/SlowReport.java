@@ -140,7 +140,7 @@ final class SlowReport {
         String axis = "seconds since the start" + (repeated ? "; bars show the range of the runs" : "");
         Plot plot = Plot.overTime(fault.title, axis, "median put latency, ms");
         bySystem.forEach((system, runs) -> {
-            double interval = Math.max(CHART_INTERVAL_SECONDS, runs.get(0).seconds() / CHART_POINTS_MAX);
+            double interval = Math.max(CHART_INTERVAL_SECONDS, runs.getFirst().seconds() / CHART_POINTS_MAX);
             Map<Double, List<Double>> medians = new TreeMap<>();
             for (Trial run : runs) {
                 new Analysis(run)

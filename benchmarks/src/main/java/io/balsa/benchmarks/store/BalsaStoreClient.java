@@ -37,7 +37,7 @@ public final class BalsaStoreClient implements StoreClient, Session, PinnedClien
 
     private BalsaStoreClient(ClientBuilder builder, List<String> urls, String name, Duration ttl) {
         this.client = builder.endpoints(urls).build();
-        this.firstUrl = urls.get(0);
+        this.firstUrl = urls.getFirst();
         this.name = name;
         this.ttl = ttl;
     }

@@ -230,7 +230,7 @@ public final class ZooKeeperStoreClient implements StoreClient, Session, PinnedC
     public void close() {
         ExecutorService threads = Executors.newCachedThreadPool();
         for (ZooKeeper session : watchSessions) {
-            var unused = threads.submit(() -> session.close(WATCH_SESSION_MILLIS));
+            var _ = threads.submit(() -> session.close(WATCH_SESSION_MILLIS));
         }
         threads.shutdown();
         cache.close();

@@ -88,14 +88,14 @@ public final class LeaderElections implements SmartLifecycle {
         // In a ForkJoinPool, join() would run other tasks on this thread.
         CompletableFuture<Void> left = candidacies.leaveAll();
         Phaser done = new Phaser(1);
-        var unused = left.whenComplete((result, failure) -> done.arrive());
+        var _ = left.whenComplete((result, failure) -> done.arrive());
         done.awaitAdvance(0);
         left.getNow(null); // Throws if it failed.
     }
 
     @Override
     public void stop(Runnable callback) {
-        var unused = candidacies.leaveAll().whenComplete((result, failure) -> callback.run());
+        var _ = candidacies.leaveAll().whenComplete((result, failure) -> callback.run());
     }
 
     @Override

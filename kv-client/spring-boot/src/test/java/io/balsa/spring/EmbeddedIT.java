@@ -164,7 +164,7 @@ class EmbeddedIT {
         limitFileSize("100000");
         try {
             eventually(() -> {
-                var unused = node.client().putAsync("large", new byte[500_000]);
+                var _ = node.client().putAsync("large", new byte[500_000]);
                 return node.failure().isPresent();
             });
         } finally {

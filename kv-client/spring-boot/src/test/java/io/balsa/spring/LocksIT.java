@@ -442,7 +442,7 @@ class LocksIT {
     void aLostRegistryLockIsReported() {
         BalsaLock lock = registry.obtain("a");
         lock.lock();
-        var unused = client.endLease(lock.held().id());
+        var _ = client.endLease(lock.held().id());
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
 
         lock.lock();

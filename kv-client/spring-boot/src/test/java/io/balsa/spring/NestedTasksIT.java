@@ -44,7 +44,7 @@ final class NestedTasksIT {
             CountDownLatch returned = new CountDownLatch(1);
             // Each other worker can steal only one task, so some remain in the caller's queue.
             for (int i = 0; i < 100; i++) {
-                var unused = CompletableFuture.runAsync(new FutureTask<>(() -> {
+                var _ = CompletableFuture.runAsync(new FutureTask<>(() -> {
                     if (Thread.currentThread().equals(caller)) {
                         return onCaller.incrementAndGet();
                     }
@@ -86,7 +86,7 @@ final class NestedTasksIT {
             locked(lock, () -> {
                 int before = counter.get();
                 for (int i = 0; i < 10; i++) {
-                    var unused = CompletableFuture.runAsync(increment);
+                    var _ = CompletableFuture.runAsync(increment);
                 }
                 client.put("key", "value");
                 counter.set(before + 1);

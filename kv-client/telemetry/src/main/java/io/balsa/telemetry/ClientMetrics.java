@@ -157,7 +157,7 @@ public final class ClientMetrics implements ClientObserver, MeterBinder {
                     .description("Request attempts, by operation, server and result")
                     .withRegistry(registry);
             for (LeaseLoss.Kind kind : LeaseLoss.Kind.values()) {
-                Counter unused = lost(kind); // Register at 0, so that the first loss shows as an increase.
+                var _ = lost(kind); // Register at 0, so that the first loss shows as an increase.
             }
         }
 

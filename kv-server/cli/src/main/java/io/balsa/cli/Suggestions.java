@@ -85,8 +85,8 @@ final class Suggestions {
         List<String> words = unmatched.subList(firstWord(unmatched), unmatched.size());
         if (!command.subcommands().isEmpty() && !words.isEmpty()) {
             // The next word is not among the unmatched ones if it names a command, as in "kv put".
-            List<String> typed = arguments.subList(arguments.indexOf(words.get(0)), arguments.size());
-            return "unknown command '" + words.get(0) + "'"
+            List<String> typed = arguments.subList(arguments.indexOf(words.getFirst()), arguments.size());
+            return "unknown command '" + words.getFirst() + "'"
                     + forCommand(command, typed).map(Suggestions::suggest).orElse("");
         }
         for (String argument : unmatched) {
@@ -102,7 +102,7 @@ final class Suggestions {
         boolean mayBeValue = !error.getCommandLine().isUsageHelpRequested()
                 && !command.positionalParameters().isEmpty()
                 && !unmatched.isEmpty()
-                && unmatched.get(0).startsWith("-");
+                && unmatched.getFirst().startsWith("-");
         return error.getMessage() + (mayBeValue ? "; put -- before a key or value that starts with a hyphen" : "");
     }
 
@@ -115,7 +115,7 @@ final class Suggestions {
         if (commands.stream().noneMatch(CommandLine::isUsageHelpRequested)) {
             return;
         }
-        CommandLine command = commands.get(commands.size() - 1);
+        CommandLine command = commands.getLast();
         for (String argument : parsed.originalArgs()) {
             String option = argument.split("=", 2)[0];
             if (option.matches("-h[a-z-]{2,}") && !option.equals("-help")) {
@@ -150,10 +150,11 @@ final class Suggestions {
     }
 
     private static Optional<String> forCommand(CommandSpec parent, List<String> words) {
-        String typed = path(parent) + words.get(0);
+        String typed = path(parent) + words.getFirst();
         return Optional.ofNullable(words.size() > 1 ? COMMANDS.get(typed + " " + words.get(1)) : null)
                 .or(() -> Optional.ofNullable(COMMANDS.get(typed)))
-                .or(() -> nearest(words.get(0), parent.subcommands().keySet()).map(name -> path(parent) + name))
+                .or(() ->
+                        nearest(words.getFirst(), parent.subcommands().keySet()).map(name -> path(parent) + name))
                 .map(command -> "balsa " + command);
     }
 

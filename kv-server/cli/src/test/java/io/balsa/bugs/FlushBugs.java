@@ -81,7 +81,7 @@ final class FlushBugs {
                                 "a failed background flush counts as durable",
                                 CATEGORY,
                                 STORAGE_TEST + "failedFlushWakesTheCallerAndThrows")
-                        .by("storage/log/Flusher.java", "nanos.join()", "nanos.exceptionally(ignored -> 0L).join()"));
+                        .by("storage/log/Flusher.java", "nanos.join()", "nanos.exceptionally(_ -> 0L).join()"));
     }
 
     private static Bug.Builder simulated(String name, String... properties) {

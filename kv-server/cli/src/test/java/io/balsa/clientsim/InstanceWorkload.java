@@ -59,7 +59,7 @@ final class InstanceWorkload implements Workload {
 
     /** Holds the lock until it is lost, and then queues again. */
     private void queue(BalsaClient client) {
-        var unused = client.lock(shared)
+        var _ = client.lock(shared)
                 .ttl(TTL)
                 .acquireAsync(ChronoUnit.FOREVER.getDuration())
                 .thenCompose(held -> {

@@ -204,7 +204,7 @@ final class OtherClusterTest {
 
     /** Lets the client try the servers that it finds, and then makes its own cluster reachable again. */
     private void searchAndReturn(BalsaClient client, Way way) {
-        var unused = catchThrowable(() -> client.put("search", "", BRIEFLY));
+        var _ = catchThrowable(() -> client.put("search", "", BRIEFLY));
         if (way != Way.REUSED_ADDRESS) {
             tunnel(secondPort, home);
         }
@@ -243,7 +243,7 @@ final class OtherClusterTest {
                         .isInstanceOf(FenceLostException.class);
                 assertThat(held.lost()).succeedsWithin(WAIT_MAX);
             } else {
-                var unused = catchThrowable(() -> client.put(KEY, "fenced", CallOption.fence(held), BRIEFLY));
+                var _ = catchThrowable(() -> client.put(KEY, "fenced", CallOption.fence(held), BRIEFLY));
                 searchAndReturn(client, way);
                 assertThat(held.isAlive()).isTrue();
             }

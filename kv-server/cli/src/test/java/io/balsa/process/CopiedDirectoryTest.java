@@ -59,7 +59,7 @@ final class CopiedDirectoryTest {
                 client.put("without", "x", CallOption.exactlyOnce());
                 int rejected = rejections(cluster);
                 await().atMost(LONG).until(() -> rejections(cluster) > rejected + 3);
-                var unused = cluster.kv().put(copy.http(), "staging", "x");
+                var _ = cluster.kv().put(copy.http(), "staging", "x");
                 original.start();
                 cluster.awaitReady(original);
 

@@ -32,7 +32,7 @@ final class FullHeapProgram {
                 awaitRenewal(lock);
                 int terms = TERMS.get();
                 BooleanSupplier isLost = () -> !working && !lock.isAlive();
-                var unused = isLost.getAsBoolean(); // Link the lambda while memory is still available.
+                var _ = isLost.getAsBoolean(); // Link the lambda while memory is still available.
 
                 boolean stoppedInTime = await(() -> fillHeap() && isLost.getAsBoolean());
                 ballast = null;

@@ -33,7 +33,7 @@ final class FullHeapTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            var unused = application.waitFor(4, TimeUnit.MINUTES);
+            var _ = application.waitFor(4, TimeUnit.MINUTES);
             assertThat(Files.readAllLines(output)).contains("passed");
         } finally {
             application.destroyForcibly();

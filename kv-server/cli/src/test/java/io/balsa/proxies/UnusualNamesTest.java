@@ -13,7 +13,6 @@ import io.balsa.client.Holder;
 import io.balsa.client.KeyValue;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.NotAppliedException;
-import io.balsa.client.Permit;
 import io.balsa.client.Role;
 import io.balsa.client.User;
 import io.balsa.proxies.ProxyProcess.Setup;
@@ -145,16 +144,16 @@ final class UnusualNamesTest {
         }
 
         void contendForReadWriteLock(String name) {
-            try (Held unused = proxied.readWriteLock(name).acquireWrite(WAIT_MAX)) {
+            try (var _ = proxied.readWriteLock(name).acquireWrite(WAIT_MAX)) {
                 assertBlocked(direct.readWriteLock(name)::acquireRead);
             }
-            try (Permit unused = proxied.readWriteLock(name).acquireRead(WAIT_MAX)) {
+            try (var _ = proxied.readWriteLock(name).acquireRead(WAIT_MAX)) {
                 assertBlocked(direct.readWriteLock(name)::acquireWrite);
             }
         }
 
         void contendForPermit(String name) {
-            try (Permit unused = proxied.semaphore(name, 1).acquire(WAIT_MAX)) {
+            try (var _ = proxied.semaphore(name, 1).acquire(WAIT_MAX)) {
                 assertBlocked(direct.semaphore(name, 1)::acquire);
             }
             direct.semaphore(name, 1).acquire(WAIT_MAX).close();

@@ -225,7 +225,7 @@ final class BlockingMethodsTest {
         proxy.cut(TcpProxy.Direction.BACK);
         CompletableFuture<?> call = client.getAsync("sample");
         if (disturbance != Disturbance.BLOCKING_EXECUTOR) {
-            var unused = call.thenRun(blocker::acquireUninterruptibly);
+            var _ = call.thenRun(blocker::acquireUninterruptibly);
         }
         proxy.heal();
         soon().until(blocker::hasQueuedThreads);
@@ -237,7 +237,7 @@ final class BlockingMethodsTest {
         CountDownLatch returned = new CountDownLatch(1);
         // Each other worker can steal only one task, so some remain in the caller's queue.
         for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism() + 8; i++) {
-            var unused = CompletableFuture.runAsync(
+            var _ = CompletableFuture.runAsync(
                     new FutureTask<>(() -> Thread.currentThread().equals(caller)
                             ? nested.getAndSet(true)
                             : returned.await(1, TimeUnit.HOURS)));

@@ -134,7 +134,7 @@ final class Caller {
         try (Lease lease = client.lease(ttl, LONG_DEADLINE)) {
             leaseId.set(lease.id());
             client.put(name, "up", CallOption.lease(lease), LONG_DEADLINE);
-            var unused = lease.lost().thenAccept(why -> event.complete("lost: " + why));
+            var _ = lease.lost().thenAccept(why -> event.complete("lost: " + why));
             String result = awaitEvent(wait, () -> {});
             if (result.equals(OK)) {
                 client.put(name, "still up", CallOption.lease(lease), CallOption.exactlyOnce(), LONG_DEADLINE);

@@ -144,7 +144,7 @@ final class ElectionGuideTest {
         assertThat(restarted.get().statusCode()).isEqualTo(503);
         awaitWaiters("plain", 0);
 
-        var unused = waitAt(leader, "plain");
+        var _ = waitAt(leader, "plain");
         leader.kill();
         awaitWaiters("plain", 0);
         start(leader);

@@ -125,7 +125,7 @@ final class ManualExamples {
 
     /** Ignores interrupts, as many jobs do. */
     private void runDueJobs(Held held) {
-        boolean unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         lastFence.set(held.fence());
         LockSupport.parkNanos(10_000_000);
     }

@@ -176,7 +176,7 @@ final class ManyHoldsTest {
         operator.lock("polled").ttl(HOUR).acquire(LONG);
         try (BalsaClient client = server.operator()) {
             IntStream.range(0, 4).forEach(_ -> {
-                var unused = client.lock("polled").acquireAsync(HOUR);
+                var _ = client.lock("polled").acquireAsync(HOUR);
             });
             eventually(() -> server.waiters() >= 4);
             CompletableFuture<Held> revoked = client.lock("one").ttl(HOUR).acquireAsync(HOUR);
@@ -271,7 +271,7 @@ final class ManyHoldsTest {
                         .build()) {
             DistributedLock lock = client.lock("one").ttl(HOUR);
             IntStream.range(0, 5).forEach(i -> {
-                var unused = lock.acquireAsync(HOUR);
+                var _ = lock.acquireAsync(HOUR);
             });
             eventually(() -> server.waiters() == 5);
             assertThat(codeOf(lock.acquireAsync(Duration.ofSeconds(4)))).isEqualTo("lock_held");

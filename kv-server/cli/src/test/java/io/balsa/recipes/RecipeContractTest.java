@@ -140,7 +140,7 @@ final class RecipeContractTest {
                 caller.expect("lost: the client was closed");
                 assertThat(client.leaseAsync(SHORT_TTL)).isCompletedExceptionally();
                 // What is still held is left to expire, unless its holder closes it in time.
-                var unused = peer.endLeaseAsync(caller.leaseId.get());
+                var _ = peer.endLeaseAsync(caller.leaseId.get());
             }
             case ELECTION, REGISTRATION, WATCH -> {
                 awaitNoThread("balsa-leader.*");

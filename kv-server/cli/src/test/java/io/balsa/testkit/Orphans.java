@@ -16,6 +16,6 @@ final class Orphans {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectErrorStream(true)
                 .start();
-        var unused = child.onExit().thenRun(guard::destroyForcibly); // Before the process ID can be reused.
+        var _ = child.onExit().thenRun(guard::destroyForcibly); // Before the process ID can be reused.
     }
 }

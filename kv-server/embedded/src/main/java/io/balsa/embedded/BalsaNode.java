@@ -54,7 +54,7 @@ public final class BalsaNode implements AutoCloseable {
     /** Reports readiness and failure on separate threads, because the application's callbacks may block. */
     void monitor(Consumer<NodeFailedException> listener) {
         spawn("balsa-ready-", this::awaitReady);
-        var unused = stopped.thenAccept(
+        var _ = stopped.thenAccept(
                 failure -> failure.ifPresent(fatal -> spawn("balsa-failure-", () -> listener.accept(fatal))));
     }
 
@@ -76,7 +76,7 @@ public final class BalsaNode implements AutoCloseable {
     private Optional<NodeFailedException> awaitStopped() {
         // In a ForkJoinPool, join() would run other tasks on this thread.
         Phaser done = new Phaser(1);
-        var unused = stopped.whenComplete((result, failure) -> done.arrive());
+        var _ = stopped.whenComplete((result, failure) -> done.arrive());
         done.awaitAdvance(0);
         return failure();
     }
@@ -170,7 +170,7 @@ public final class BalsaNode implements AutoCloseable {
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
-            var unused = awaitStopped();
+            var _ = awaitStopped();
             return;
         }
         ShutdownLog.during(() -> {

@@ -157,7 +157,7 @@ final class BalsaNodeIT {
         CompletableFuture<Boolean> began = new CompletableFuture<>();
         CompletableFuture<Boolean> finish = new CompletableFuture<>();
         opened.push(() -> finish.complete(true));
-        LeaderElection unused = first.client().lock("scheduler").ttl(LONG_TTL).elect(held -> {
+        var _ = first.client().lock("scheduler").ttl(LONG_TTL).elect(held -> {
             began.complete(true);
             finish.join(); // Ignores the interrupt.
         });

@@ -63,7 +63,7 @@ final class GuestProgram {
 
     private static void cycles(Path data, int count) throws IOException {
         List<String> logged = captureLog();
-        var unused = TimeZone.getDefault(); // The JDK sets user.timezone on first use.
+        var _ = TimeZone.getDefault(); // The JDK sets user.timezone on first use.
         Map<Object, Object> properties = Map.copyOf(System.getProperties());
         List<Handler> handlers = List.of(Logger.getLogger("").getHandlers());
         Set<Thread> threads = Thread.getAllStackTraces().keySet();

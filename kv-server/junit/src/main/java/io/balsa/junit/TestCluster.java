@@ -370,7 +370,7 @@ public final class TestCluster implements AutoCloseable {
         Set<String> cut = new HashSet<>(List.of(side));
         cut.forEach(this::checked);
         links.forEach((ends, link) -> {
-            if (cut.contains(ends.get(0)) != cut.contains(ends.get(1))) {
+            if (cut.contains(ends.getFirst()) != cut.contains(ends.get(1))) {
                 link.cut(TcpProxy.Direction.FORWARD);
                 link.cut(TcpProxy.Direction.BACK);
             }

@@ -39,7 +39,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     protected void append(ILoggingEvent event) {
         event.prepareForDeferredProcessing();
         if (needsCaller) {
-            var unused = event.getCallerData();
+            var _ = event.getCallerData();
         }
         LogQueue.SERVER.add(() -> target.doAppend(event), event.getLevel().isGreaterOrEqual(Level.ERROR));
     }

@@ -39,7 +39,7 @@ public record AtomicFile(Path path, String draftSuffix, String mode, Flush flush
     }
 
     public void write(byte[] bytes) throws IOException {
-        var unused = write(out -> {
+        var _ = write(out -> {
             for (int at = 0; at < bytes.length; at += WRITE_BYTES_MAX) {
                 out.write(bytes, at, Math.min(WRITE_BYTES_MAX, bytes.length - at));
             }

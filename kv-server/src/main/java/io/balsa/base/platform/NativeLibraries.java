@@ -28,7 +28,7 @@ public final class NativeLibraries {
         Path directory = Files.createDirectories(Path.of(System.getProperty("java.io.tmpdir", ""), "balsa-native"));
         for (File library : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
             if (System.currentTimeMillis() - library.lastModified() > LEFTOVER_MILLIS_MIN) {
-                var unused = library.delete(); // Fails while the library is loaded.
+                var _ = library.delete(); // Fails while the library is loaded.
             }
         }
         return directory;

@@ -63,7 +63,7 @@ public record FileTarget(Path path, Kind kind) {
         BasicFileAttributes attributes;
         try {
             attributes = Files.readAttributes(name, BasicFileAttributes.class);
-        } catch (NoSuchFileException unused) {
+        } catch (NoSuchFileException _) {
             return Kind.FILE;
         } catch (AccessDeniedException denied) {
             throw new IOException("cannot create " + name + ": permission denied", denied);

@@ -114,7 +114,7 @@ public final class ChangeLog implements ChangeListener, AutoCloseable {
     public ChangeLog(long bytesMax, Memory memory) {
         this.memory = memory;
         this.bytesMax = bytesMax;
-        this.blockBytes = (int) Long.highestOneBit(Math.max(BLOCKS, Math.min(BLOCK_BYTES_MAX, bytesMax / BLOCKS)));
+        this.blockBytes = Integer.highestOneBit(Math.clamp(bytesMax / BLOCKS, BLOCKS, BLOCK_BYTES_MAX));
         this.blockShift = Integer.numberOfTrailingZeros(blockBytes);
     }
 

@@ -39,8 +39,7 @@ final class ChangeRecorder {
         pending.runInOrder(() -> {
             if (history.isEnabled()) {
                 byte[] holder = ChangeLog.holderRecord(fence, value);
-                boolean unused =
-                        history.record(revision, ChangeLog.LOCK, lockRecord, holder, RecordedChange.NO_VERSION);
+                var _ = history.record(revision, ChangeLog.LOCK, lockRecord, holder, RecordedChange.NO_VERSION);
             }
             listener.lockChanged(revision, lockRecord, fence, value);
         });

@@ -93,7 +93,7 @@ final class KeyTable {
     }
 
     Outcome deleteRange(DeletedKeys keys) {
-        boolean unused = keys.proceed(Long.MAX_VALUE);
+        var _ = keys.proceed(Long.MAX_VALUE);
         List<byte[]> found = keys.records();
         if (keys.isTooLarge()) {
             return new Outcome.RangeTooLarge(revision.last(), found.size());

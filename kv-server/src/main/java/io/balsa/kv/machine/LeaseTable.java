@@ -323,7 +323,7 @@ final class LeaseTable {
     List<Key> keysOf(StoredLease lease) {
         List<Key> keys = new ArrayList<>();
         byte[] from = Tables.keyOfLeaseRecord(lease.id(), null);
-        state.scan(from, Tables.keysOfLeaseTo(lease.id()), false, (row, nothing) -> keys.add(Tables.keyOfLease(row)));
+        state.scan(from, Tables.keysOfLeaseTo(lease.id()), false, (row, _) -> keys.add(Tables.keyOfLease(row)));
         return keys;
     }
 
@@ -354,11 +354,11 @@ final class LeaseTable {
 
     private @Nullable Key firstKey(long lease, byte[] from) {
         List<Key> found = new ArrayList<>(1);
-        Queries.scan(state, from, Tables.keysOfLeaseTo(lease), false, 0, (row, nothing) -> {
+        Queries.scan(state, from, Tables.keysOfLeaseTo(lease), false, 0, (row, _) -> {
             found.add(Tables.keyOfLease(row));
             return false;
         });
-        return found.isEmpty() ? null : found.get(0);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /**

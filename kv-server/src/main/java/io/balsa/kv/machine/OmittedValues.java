@@ -144,7 +144,7 @@ final class OmittedValues {
     }
 
     private List<RecordedChange> read(long closedBlock) {
-        if (lastRead.isEmpty() || HistoryBlocks.blockOf(lastRead.get(0).position()) != closedBlock) {
+        if (lastRead.isEmpty() || HistoryBlocks.blockOf(lastRead.getFirst().position()) != closedBlock) {
             lastRead = blocks.read(closedBlock);
         }
         return lastRead;

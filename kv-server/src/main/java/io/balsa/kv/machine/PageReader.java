@@ -43,7 +43,7 @@ final class PageReader {
         byte[] requestedDelimiter = query.delimiter();
         // An empty delimiter would match everywhere, so it is treated as none.
         this.delimiter = requestedDelimiter == null || requestedDelimiter.length == 0 ? null : requestedDelimiter;
-        this.folderPrefixBytes = Math.max(0, Math.min(query.folderPrefixBytes(), Key.BYTES_MAX));
+        this.folderPrefixBytes = Math.clamp(query.folderPrefixBytes(), 0, Key.BYTES_MAX);
         this.start = Tables.keysFrom(query.range().start());
         this.end = Tables.keysTo(query.range().end());
         if (query.after() != null) {

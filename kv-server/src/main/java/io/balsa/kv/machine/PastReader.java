@@ -147,7 +147,7 @@ final class PastReader {
                 false,
                 Tables.KEY_METADATA_BYTES,
                 (record, head) -> heads.add(head));
-        return heads.isEmpty() ? null : heads.get(0);
+        return heads.isEmpty() ? null : heads.getFirst();
     }
 
     /** Returns the change that wrote this version of the key. History must still contain it. */
@@ -179,7 +179,7 @@ final class PastReader {
                 remember(changes, changedAt, number);
             }
             found = findIn(changes, key, changedAt);
-            if (!changes.isEmpty() && changes.get(changes.size() - 1).revision() > changedAt) {
+            if (!changes.isEmpty() && changes.getLast().revision() > changedAt) {
                 break;
             }
         }
@@ -221,10 +221,9 @@ final class PastReader {
         }
         int at = (int) (number % CACHED_BLOCKS);
         List<RecordedChange> cached = cache.get(at);
-        if (cached.isEmpty() || HistoryBlocks.blockOf(cached.get(0).position()) != number) {
+        if (cached.isEmpty() || HistoryBlocks.blockOf(cached.getFirst().position()) != number) {
             List<RecordedChange> changes = blocks.read(number);
-            blockBytes +=
-                    changes.isEmpty() ? 0 : changes.get(changes.size() - 1).end();
+            blockBytes += changes.isEmpty() ? 0 : changes.getLast().end();
             cache.set(at, changes);
         }
         return cache.get(at);

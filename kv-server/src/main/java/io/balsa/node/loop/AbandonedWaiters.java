@@ -11,7 +11,6 @@ import io.balsa.kv.codec.CommandCodec;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Timeouts;
 import io.balsa.node.write.Proposals;
-import io.balsa.raft.Proposal;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -92,7 +91,7 @@ final class AbandonedWaiters {
         // A log entry that is not applied here yet may pass the lock on, and the previous leader may have reported that
         // to the client. The present holder's fencing token makes the removal fail in that case.
         Command revoke = new Command.Fenced(holder.name(), holder.fence(), new LeaseCommand.Revoke(lease));
-        Proposal unused = proposals.propose(CommandCodec.encode(
+        var _ = proposals.propose(CommandCodec.encode(
                 stateMachine.access().isAuthEnabled() ? new Command.Authenticated(Credential.SERVER, revoke) : revoke));
     }
 }

@@ -17,7 +17,6 @@ import io.balsa.node.Refusal;
 import io.balsa.node.Timeouts;
 import io.balsa.node.write.Proposals;
 import io.balsa.raft.NodeId;
-import io.balsa.raft.Proposal;
 import io.balsa.raft.Raft;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -91,8 +90,7 @@ final class LockWaits implements LockListener {
             long longer = Math.min(waitMillis, LeaseCommand.WAIT_MILLIS_MAX);
             // The result can be ignored: if this server has lost leadership, the request that waits for the lock is
             // rejected anyway.
-            Proposal unused =
-                    proposals.propose(CommandCodec.encode(new LeaseCommand.KeepAlive(queueEntry.lease(), longer)));
+            var _ = proposals.propose(CommandCodec.encode(new LeaseCommand.KeepAlive(queueEntry.lease(), longer)));
         }
     }
 

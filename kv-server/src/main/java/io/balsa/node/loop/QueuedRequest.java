@@ -56,7 +56,7 @@ final class QueuedRequest<R> extends OpenRequest<R> {
         if (pending != null && start()) {
             long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
             long ticks = (millis + Timeouts.TICK_MILLIS - 1) / Timeouts.TICK_MILLIS;
-            pending.run((int) Math.min(Integer.MAX_VALUE, Math.max(1, ticks)), this);
+            pending.run(Math.clamp(ticks, 1, Integer.MAX_VALUE), this);
         }
     }
 

@@ -121,7 +121,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     /** Runs a step after the event loop has polled its sockets, which {@code execute} would not allow it to do. */
     private void schedule(Runnable step, long delayNanos) {
-        ScheduledFuture<?> unused = thread.schedule(() -> run(step), delayNanos, TimeUnit.NANOSECONDS);
+        var _ = thread.schedule(() -> run(step), delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void tick() {
@@ -173,7 +173,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         // A leader whose backlog makes its turns long runs several ticks, to keep its periodic work on time.
         int ticks = hasMoreWork && status.isLeader() ? Math.min(due, loop.heartbeatTicks) : 1;
         if (due > ticks) {
-            inputs.add(0, blocked -> blocked.missedTicks(due - ticks));
+            inputs.addFirst(blocked -> blocked.missedTicks(due - ticks));
         }
         inputs.addAll(Collections.nCopies(ticks, RaftLoop::tick));
         return true;
@@ -335,7 +335,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     public boolean receive(List<Envelope> envelopes) {
         Input input = loop -> loop.receive(envelopes);
         if (envelopes.size() == 1
-                && envelopes.get(0).message() instanceof Message.AppendEntriesReply reply
+                && envelopes.getFirst().message() instanceof Message.AppendEntriesReply reply
                 && reply.success()) {
             return inbox.acknowledgement(input, reply.matchIndex());
         }

@@ -97,7 +97,7 @@ public final class LeaseHold {
      */
     void follow(long elapsedNanos, long countedNanos, boolean hasLeases) {
         long left = budgetNanos - elapsedNanos + countedNanos + countedNanos / REFILL_DIVISOR;
-        budgetNanos = hasLeases ? Math.max(0, Math.min(BUDGET_NANOS_MAX, left)) : BUDGET_NANOS_MAX;
+        budgetNanos = hasLeases ? Math.clamp(left, 0, BUDGET_NANOS_MAX) : BUDGET_NANOS_MAX;
     }
 
     /** Stops waiting for reconnections, because no client has a lease, or another server serves them. */

@@ -86,7 +86,7 @@ public final class Proposals {
     void activateVersions() {
         if (!stateMachine.history().isEnabled()
                 || versions.activate(CommandVersions.UNRECORDED_VALUES) instanceof Proposal.UnsupportedByMember) {
-            Proposal unused = versions.activate(CommandVersions.FLOOR);
+            var _ = versions.activate(CommandVersions.FLOOR);
         }
     }
 

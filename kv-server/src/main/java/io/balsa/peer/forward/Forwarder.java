@@ -85,7 +85,7 @@ final class Forwarder {
     private void queue(List<Call<?>> batch) {
         synchronized (this) {
             if (!closed) {
-                if (!submitted.isEmpty() && submitted.get(0).isCompleted()) {
+                if (!submitted.isEmpty() && submitted.getFirst().isCompleted()) {
                     submitted.removeIf(Call::isCompleted); // They have timed out, and no budget covers their memory.
                 }
                 if (submitted.isEmpty()) {
@@ -155,7 +155,7 @@ final class Forwarder {
             if (!closed) {
                 Delayed later = new Delayed(task);
                 delayed.add(later);
-                var unused = thread.schedule(later, millis, TimeUnit.MILLISECONDS);
+                var _ = thread.schedule(later, millis, TimeUnit.MILLISECONDS);
                 return;
             }
         }
@@ -183,7 +183,7 @@ final class Forwarder {
     private void scheduleTick() {
         if (!tickScheduled) {
             tickScheduled = true;
-            var unused = thread.schedule(this::tick, Timeouts.TICK_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(this::tick, Timeouts.TICK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

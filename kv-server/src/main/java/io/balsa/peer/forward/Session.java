@@ -87,7 +87,7 @@ final class Session {
         while (link.state() == PeerLink.State.OPEN && link.isWritable() && (entry = lane.poll()) != null) {
             Call<?> call = entry.call();
             long id = ++lastId;
-            int millis = (int) Math.min(Integer.MAX_VALUE, Math.max(1, call.remainingMillis()));
+            int millis = Math.clamp(call.remainingMillis(), 1, Integer.MAX_VALUE);
             inFlight.put(id, entry);
             ByteBuffer body = call.body().duplicate();
             requests.reserve(entry.requestBytes())

@@ -66,7 +66,7 @@ final class Dialler {
      */
     private Future<NetSocket> connectInNextTask(int port, String ip) {
         Promise<String> nextTask = VertxInternals.promise(context);
-        context.runOnContext(nothing -> nextTask.complete(ip));
+        context.runOnContext(_ -> nextTask.complete(ip));
         return nextTask.future().compose(host -> client.connect(port, host));
     }
 

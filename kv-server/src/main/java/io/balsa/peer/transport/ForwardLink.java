@@ -39,7 +39,7 @@ final class ForwardLink implements PeerLink {
                 .send(socket, OFFER, OFFER_MILLIS_MAX)
                 .onComplete(response -> loop.execute(() -> {
                     if (!Arrays.equals(response.result(), OFFER)) {
-                        var unused = loop.schedule(this::negotiate, 100, TimeUnit.MILLISECONDS);
+                        var _ = loop.schedule(this::negotiate, 100, TimeUnit.MILLISECONDS);
                     } else if (state == State.NEGOTIATING) {
                         state = State.OPEN;
                     }

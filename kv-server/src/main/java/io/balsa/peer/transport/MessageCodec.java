@@ -220,7 +220,7 @@ final class MessageCodec {
         LogEntry entry = new LogEntry(index, term, kind, command);
         if (kind == LogEntry.Kind.MEMBERSHIP) {
             try {
-                var unused = entry.membership();
+                var _ = entry.membership();
             } catch (IllegalArgumentException malformed) {
                 throw new MalformedFrameException(String.valueOf(malformed.getMessage()));
             }

@@ -142,7 +142,7 @@ final class PeerConnection {
         this.hello = hello;
         this.peer = peer;
         this.addresses = addresses;
-        this.address = addresses.get(0);
+        this.address = addresses.getFirst();
         this.dialled = address;
         this.substitutes = new Substitutes(currentSource, this::identify);
         this.validator = validator;

@@ -198,7 +198,7 @@ public final class TcpTransport implements Transport {
     public void membership(Membership now) {
         outdated.membershipChanged(membership, now);
         membership = now; // Set here, so that the next hello already uses it.
-        context.runOnContext(ignored -> connectToPeers());
+        context.runOnContext(_ -> connectToPeers());
     }
 
     /**
@@ -274,7 +274,7 @@ public final class TcpTransport implements Transport {
      */
     public Future<PeerInfo> probe(NodeId node, HostAndPort address, long timeoutMillis) {
         Promise<PeerInfo> found = Promise.promise();
-        context.runOnContext(ignored -> new Probe(vertx, dialler, helloTo(node), address)
+        context.runOnContext(_ -> new Probe(vertx, dialler, helloTo(node), address)
                 .run(events, timeoutMillis)
                 .onComplete(found));
         return found.future();
@@ -292,7 +292,7 @@ public final class TcpTransport implements Transport {
             return Future.failedFuture(cannotListen(unknown));
         }
         Promise<Integer> started = Promise.promise();
-        context.runOnContext(ignored -> server.connectHandler(acceptor::accept)
+        context.runOnContext(_ -> server.connectHandler(acceptor::accept)
                 .listen(config.bind().port(), ip)
                 .onComplete(bound -> {
                     if (bound.failed()) {
@@ -341,7 +341,7 @@ public final class TcpTransport implements Transport {
             return Future.failedFuture(new IOException(config.self() + " is stuck; use another server"));
         }
         Promise<byte[]> response = Promise.promise();
-        context.runOnContext(ignored -> {
+        context.runOnContext(_ -> {
             PeerConnection connection = connections.get(peer);
             if (connection == null) {
                 response.fail(new IOException("the server is not connected"));
@@ -453,7 +453,7 @@ public final class TcpTransport implements Transport {
     /** Stops listening and closes all connections without reporting them as lost. */
     public Future<Void> close() {
         Promise<Void> closed = Promise.promise();
-        context.runOnContext(ignored -> {
+        context.runOnContext(_ -> {
             listening = false;
             acceptor.close();
             connections.values().forEach(PeerConnection::close);
@@ -510,7 +510,7 @@ public final class TcpTransport implements Transport {
         @Override
         public void replaced(NodeId peer) {
             inboundPeers.remove(peer);
-            context.runOnContext(ignored -> connectToPeers());
+            context.runOnContext(_ -> connectToPeers());
         }
 
         @Override
@@ -579,7 +579,7 @@ public final class TcpTransport implements Transport {
         /** Adopts the sender's cluster UUID if it is a leader and this server has none. Returns this server's UUID. */
         private String adoptUuidOfLeader(List<Envelope> envelopes) {
             String own = local.clusterUuid();
-            Hello sender = own.isEmpty() ? hellos.get(envelopes.get(0).from()) : null;
+            Hello sender = own.isEmpty() ? hellos.get(envelopes.getFirst().from()) : null;
             if (sender == null
                     || sender.clusterUuidOrEmpty().isEmpty()
                     || envelopes.stream().noneMatch(ClusterId::isFromLeader)) {

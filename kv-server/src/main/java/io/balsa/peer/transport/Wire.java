@@ -3,7 +3,6 @@ package io.balsa.peer.transport;
 import io.balsa.base.platform.VertxInternals;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -44,7 +43,7 @@ final class Wire {
     static void abort(NetSocket socket) {
         ChannelHandlerContext first = VertxInternals.channel(socket).pipeline().firstContext();
         if (first != null) { // Null if the channel is already closed.
-            ChannelFuture unused = first.close();
+            var _ = first.close();
         }
     }
 }

@@ -43,7 +43,7 @@ public final class ListeningSocket {
 
     private synchronized void accepted(Channel connection) {
         unadmitted.add(connection);
-        var unused = connection.closeFuture().addListener(closed -> forget(connection));
+        var _ = connection.closeFuture().addListener(closed -> forget(connection));
         if (unadmitted.size() >= unadmittedMax) {
             connection.parent().config().setAutoRead(false);
         }
@@ -75,7 +75,7 @@ public final class ListeningSocket {
             return Future.succeededFuture();
         }
         Promise<Void> closed = Promise.promise();
-        var unused = socket.close().addListener(done -> closed.complete());
+        var _ = socket.close().addListener(done -> closed.complete());
         return closed.future();
     }
 }

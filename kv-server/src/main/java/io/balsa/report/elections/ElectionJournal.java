@@ -338,7 +338,7 @@ public final class ElectionJournal {
         }
         Election last = last();
         boolean isRetry = last != null && last.term() == term && last.leader() == null;
-        Election previousAttempt = isRetry ? completed.remove(completed.size() - 1) : null;
+        Election previousAttempt = isRetry ? completed.removeLast() : null;
         Draft started = new Draft(term, previousAttempt);
         draft = started;
         if (self.equals(leader) && term == leaderTerm + 1 && started.startNanos - handoverNanos <= idleTimeoutNanos) {
@@ -396,13 +396,13 @@ public final class ElectionJournal {
     }
 
     private @Nullable Election last() {
-        return completed.isEmpty() ? null : completed.get(completed.size() - 1);
+        return completed.isEmpty() ? null : completed.getLast();
     }
 
     private void store(Election election) {
         completed.add(election);
         while (completed.size() > RECORDS_MAX) {
-            completed.remove(0);
+            completed.removeFirst();
         }
         sink.store(election, false);
     }

@@ -312,7 +312,7 @@ public record ElectionSummary(
 
         private static String joinWithAnd(List<String> names) {
             int last = names.size() - 1;
-            return last == 0 ? names.get(0) : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
+            return last == 0 ? names.getFirst() : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
         }
     }
 }

@@ -42,7 +42,7 @@ final class Supplements {
                 elections.add(record);
                 continue;
             }
-            Election extended = elections.remove(elections.size() - 1);
+            Election extended = elections.removeLast();
             List<Vote> votes = extended.votes().stream()
                     .map(vote -> record.votes().contains(vote) ? specific(vote) : vote)
                     .toList();

@@ -25,7 +25,7 @@ public record OpenFileLimit(String files) {
 
     /** Returns the file descriptors that are kept for other uses. A low limit keeps fewer than {@link #OTHER_FILES}. */
     public int otherFiles() {
-        return (int) Math.max(OTHER_FILES_MIN, Math.min(OTHER_FILES, limit() / 4));
+        return Math.clamp(limit() / 4, OTHER_FILES_MIN, OTHER_FILES);
     }
 
     private long limit() {

@@ -17,7 +17,7 @@ final class SharedSettings {
             JsonObject settings = report.status().object("sharedSettings");
             for (String name : settings.values().keySet()) {
                 bySetting
-                        .computeIfAbsent(name, unused -> new TreeMap<>())
+                        .computeIfAbsent(name, _ -> new TreeMap<>())
                         .put(report.status().text("id"), settings.text(name));
             }
         }

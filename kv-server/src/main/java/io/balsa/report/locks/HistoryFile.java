@@ -45,7 +45,7 @@ public final class HistoryFile implements AutoCloseable {
         this.lastApplied = lastApplied;
         this.warnings = warnings;
         load();
-        var unused = thread.scheduleWithFixedDelay(this::saveChanges, SAVE_SECONDS, SAVE_SECONDS, TimeUnit.SECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::saveChanges, SAVE_SECONDS, SAVE_SECONDS, TimeUnit.SECONDS);
     }
 
     private void load() {

@@ -17,7 +17,7 @@ public final class HttpTimer {
     }
 
     public void record(int status, long nanos) {
-        int at = Math.max(STATUS_MIN, Math.min(STATUS_MAX, status)) - STATUS_MIN;
+        int at = Math.clamp(status, STATUS_MIN, STATUS_MAX) - STATUS_MIN;
         Timer timer = byStatus.get(at);
         if (timer == null) {
             timer = timers.apply(at + STATUS_MIN); // A race is harmless: the registry returns the same timer.

@@ -28,7 +28,7 @@ public record ConnectionCapacity(long memoryBytes, long byOpenFiles) {
         long wanted = config.connectionsMax();
         if (wanted == ClientLimits.DERIVED) {
             long byMemory = isEmbedded ? 0 : memoryBytes / 2 / bytesPerConnection(config);
-            wanted = Math.max(HttpConfig.CONNECTIONS_DEFAULT, Math.min(DEFAULT_MAX, byMemory));
+            wanted = Math.clamp(byMemory, HttpConfig.CONNECTIONS_DEFAULT, DEFAULT_MAX);
         }
         return (int) Math.min(wanted, byOpenFiles);
     }

@@ -377,7 +377,7 @@ public final class DataDirectory implements AutoCloseable {
         clear(directory); // Remove leftovers of a killed process. Deleting a loaded library is safe.
         NativeLibraries.unpackInto(directory);
         try {
-            var unused = Meta.version(); // Load LMDB now, while the directory is known to exist.
+            var _ = Meta.version(); // Load LMDB now, while the directory is known to exist.
         } catch (UnsatisfiedLinkError failure) {
             throw new StorageException(
                     "LMDB's native library cannot be loaded from " + System.getProperty("lmdbjava.extract.dir")

@@ -59,7 +59,7 @@ final class Flusher implements AutoCloseable {
     /** Runs a flush in the background. {@code onDone} is called once the result is complete, even after a failure. */
     CompletableFuture<Long> start(Runnable flush, Runnable onDone) {
         CompletableFuture<Long> nanos = CompletableFuture.supplyAsync(() -> run(flush), thread);
-        var unused = nanos.whenComplete((result, failure) -> onDone.run());
+        var _ = nanos.whenComplete((result, failure) -> onDone.run());
         return nanos;
     }
 

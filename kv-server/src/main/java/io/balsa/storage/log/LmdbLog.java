@@ -140,9 +140,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
     @Override
     public EntryId last() {
         List<LogEntry> appended = wal.entries();
-        return appended.isEmpty()
-                ? tree.last()
-                : appended.get(appended.size() - 1).id();
+        return appended.isEmpty() ? tree.last() : appended.getLast().id();
     }
 
     @Override
@@ -340,20 +338,20 @@ public final class LmdbLog implements Storage, AutoCloseable {
     }
 
     private boolean onlyAppends(List<LogEntry> newEntries) {
-        return newEntries.get(0).index() > last().index();
+        return newEntries.getFirst().index() > last().index();
     }
 
     /** Commits the new entries to LMDB, together with the write-ahead log's entries that they do not replace. */
     private void commit(EntryCodec.Head newHead, List<LogEntry> newEntries) {
         List<LogEntry> added = new ArrayList<>();
         for (LogEntry entry : wal.entries()) {
-            if (newEntries.isEmpty() || entry.index() < newEntries.get(0).index()) {
+            if (newEntries.isEmpty() || entry.index() < newEntries.getFirst().index()) {
                 added.add(entry);
             }
         }
         added.addAll(newEntries);
         long replacedFrom =
-                newEntries.isEmpty() ? Long.MAX_VALUE : newEntries.get(0).index();
+                newEntries.isEmpty() ? Long.MAX_VALUE : newEntries.getFirst().index();
         tree.commit(newHead.withCluster(wantedClusterTag()), added, Math.min(trimTarget, replacedFrom));
         wal.clear();
         trimDue = false;
@@ -371,7 +369,7 @@ public final class LmdbLog implements Storage, AutoCloseable {
         if (newEntries.isEmpty()) {
             return;
         }
-        long expected = newEntries.get(0).index();
+        long expected = newEntries.getFirst().index();
         Check.that(
                 expected > lastCompacted().index() && expected <= last().index() + 1,
                 "entry %d does not follow the log, which ends at %s",

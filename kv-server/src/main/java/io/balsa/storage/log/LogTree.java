@@ -239,12 +239,12 @@ final class LogTree implements AutoCloseable {
      * @param trimBefore blocks whose entries all precede this index may be removed
      */
     void commit(EntryCodec.Head newHead, List<LogEntry> added, long trimBefore) {
-        EntryId newLast = added.isEmpty() ? last : added.get(added.size() - 1).id();
+        EntryId newLast = added.isEmpty() ? last : added.getLast().id();
         EntryCodec.Head written = newHead;
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
             long before = bytes;
             if (!added.isEmpty()) {
-                truncateFrom(txn, added.get(0).index());
+                truncateFrom(txn, added.getFirst().index());
                 append(txn, added);
             }
             written = newHead.with(trim(txn, trimBefore, Math.max(TRIM_BYTES_MIN, 2 * (bytes - before))));

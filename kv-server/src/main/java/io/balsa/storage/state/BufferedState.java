@@ -293,7 +293,7 @@ public final class BufferedState implements State, AutoCloseable {
                 || (isCheckpointRequested() && now - flushedAtNanos >= CheckpointSchedule.REQUESTED_PAUSE_NANOS)
                 || (schedule.isDue(active.bytes(), changedBytes, now - dirtySinceNanos) && !mayDefer(now));
         if (flush == null && ((dirty && due) || disk.wantsCheckpoint())) {
-            var unused = startFlush(); // completeCheckpoint() retrieves the result later.
+            var _ = startFlush(); // completeCheckpoint() retrieves the result later.
         }
     }
 

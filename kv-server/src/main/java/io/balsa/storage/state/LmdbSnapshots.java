@@ -109,7 +109,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
         this.outcomes = outcomes;
         this.onFailure = onFailure;
         this.observer = observer;
-        var unused = sender.scheduleWithFixedDelay(
+        var _ = sender.scheduleWithFixedDelay(
                 guarded(() -> abortStalled(System.nanoTime())),
                 CHECK_INTERVAL_SECONDS,
                 CHECK_INTERVAL_SECONDS,
@@ -139,7 +139,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             long now = System.nanoTime();
             long at = Math.max(now, nextReadNanos);
             nextReadNanos = at + TimeUnit.SECONDS.toNanos(SnapshotReader.CHUNK_BYTES) / bytesPerSecond;
-            var unused = sender.schedule(guarded(() -> read(read.transfer())), at - now, TimeUnit.NANOSECONDS);
+            var _ = sender.schedule(guarded(() -> read(read.transfer())), at - now, TimeUnit.NANOSECONDS);
         } else if (task instanceof SnapshotTask.EndRead end) {
             activeTransfers.remove(end.transfer());
             sender.execute(guarded(() -> end(end.transfer(), System.nanoTime())));
@@ -315,7 +315,7 @@ public final class LmdbSnapshots implements Snapshots, AutoCloseable {
             failed = transfer;
             discard();
             observer.rejected(transfer, String.valueOf(failure.getMessage()));
-            var unused = receiver.schedule(() -> outcomes.get().rejected(transfer), RETRY_SECONDS, TimeUnit.SECONDS);
+            var _ = receiver.schedule(() -> outcomes.get().rejected(transfer), RETRY_SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -102,7 +102,7 @@ final class AccessEditTest {
                 new AccessEdit.AddRole("a b"),
                 new AccessCommand.PutRole(new Role("r", List.of(EXACT), Role.ClusterPermission.NOTHING)))) {
             MemoryState fresh = new MemoryState();
-            Outcome unused = new KvStateMachine(fresh).apply(1, CommandCodec.encode(command));
+            var _ = new KvStateMachine(fresh).apply(1, CommandCodec.encode(command));
             assertThat(fresh.get(Tables.VERSION_7_DATA)).as("%s", command).isNotNull();
         }
     }
@@ -150,7 +150,7 @@ final class AccessEditTest {
 
     @Test
     void exactGrantOnTheLongestKeyAllowsRevokingItsLease() {
-        Outcome unused = machine.applyMembership(1, ByteBuffer.allocate(1), CommandVersions.ACCESS_EDITS);
+        var _ = machine.applyMembership(1, ByteBuffer.allocate(1), CommandVersions.ACCESS_EDITS);
         setup().forEach(this::change);
         apply(new Command.Authenticated(PASSWORD.token(), new LeaseCommand.GrantEtcd(5, 60_000)));
         Command.Put put = new Command.Put(LONGEST, ByteBuffer.allocate(0), Precondition.NONE, false);

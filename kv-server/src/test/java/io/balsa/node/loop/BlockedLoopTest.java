@@ -93,15 +93,14 @@ final class BlockedLoopTest {
         } else {
             response = new Message.RequestVoteReply(request.term(), true);
         }
-        var unused =
-                group.schedule(() -> node.receive(List.of(new Envelope(PEER, SELF, response))), 0, TimeUnit.SECONDS);
+        var _ = group.schedule(() -> node.receive(List.of(new Envelope(PEER, SELF, response))), 0, TimeUnit.SECONDS);
     }
 
     @AfterEach
     void stop() {
         releaseDisk();
         assertThat(failure).isNotDone();
-        var unused = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        var _ = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 
     private void releaseDisk() {

@@ -191,7 +191,7 @@ final class TurnBudgetTest {
             // A key before those that have been counted, and the read that starts a watch.
             turn(List.of(
                     write(smallPut("k0" + i)),
-                    node -> node.read(new Query.Count(ALL, 0), consistency, TICKS, ignored -> {})));
+                    node -> node.read(new Query.Count(ALL, 0), consistency, TICKS, _ -> {})));
         }
         // Each revision has added one key.
         assertThat(results())

@@ -54,7 +54,7 @@ final class DiallerTest {
             Promise<Object> replaced = Promise.promise();
             sockets.forEach(socket -> socket.handler(data -> {
                 for (NetSocket old : sockets) {
-                    var unused = VertxInternals.channel(old)
+                    var _ = VertxInternals.channel(old)
                             .pipeline()
                             .firstContext()
                             .close();
@@ -76,7 +76,7 @@ final class DiallerTest {
     private void makeReadableTogether(Socket... peers) throws Exception {
         Semaphore blocked = new Semaphore(0);
         Semaphore written = new Semaphore(0);
-        context.runOnContext(nothing -> {
+        context.runOnContext(_ -> {
             blocked.release();
             written.acquireUninterruptibly();
         });

@@ -60,7 +60,7 @@ final class FrameFuzzTest implements FuzzTest {
         try {
             Hello hello = Hello.decode(ByteBuffer.wrap(input));
             assertThat(Hello.decode(ByteBuffer.wrap(content(hello(hello))))).isEqualTo(hello);
-            var unused = TransportConfig.parse(hello.raftAddress()); // Looks nothing up.
+            var _ = TransportConfig.parse(hello.raftAddress()); // Looks nothing up.
         } catch (MalformedFrameException | HandshakeRejectedException refused) {
             // As promised.
         }

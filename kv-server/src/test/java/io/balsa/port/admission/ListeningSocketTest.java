@@ -46,7 +46,7 @@ final class ListeningSocketTest {
                 if (next % 2 == 0) {
                     listening.admitted(accepted.get(next));
                 } else {
-                    var unused = accepted.get(next).close();
+                    var _ = accepted.get(next).close();
                 }
             }
         } finally {

@@ -35,7 +35,6 @@ import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -279,7 +278,7 @@ public final class InProcessNode implements Node, AutoCloseable {
             }
             lockWaits.put(lease, reply);
             completeLockWait(lease, false);
-            ScheduledFuture<?> unused = timer.schedule(
+            var _ = timer.schedule(
                     () -> thread.execute(() -> completeLockWait(lease, true)), timeoutMillis, TimeUnit.MILLISECONDS);
         });
     }

@@ -22,7 +22,7 @@ final class PausedServerTest {
             assumeTrue(server.vertx.isNativeTransportEnabled(), "only epoll reports the end together with the data");
             Semaphore paused = new Semaphore(0);
             Semaphore resumed = new Semaphore(0);
-            server.vertx.runOnContext(nothing -> {
+            server.vertx.runOnContext(_ -> {
                 paused.release();
                 resumed.acquireUninterruptibly();
             });

@@ -89,7 +89,7 @@ final class ServerFuzzTest implements FuzzTest {
             socket.setSoTimeout(20_000);
             socket.getOutputStream().write(input);
             socket.shutdownOutput();
-            var unused = socket.getInputStream().readAllBytes();
+            var _ = socket.getInputStream().readAllBytes();
         } catch (SocketException reset) {
             // It has hung up with some of the bytes unread.
         }

@@ -233,7 +233,7 @@ final class TlsContractTest {
         client.wrap(ByteBuffer.allocate(0), hello);
         try (RawConnection wire = new RawConnection(serve(tls))) {
             wire.send(Arrays.copyOf(hello.array(), hello.position())).shutdownOutput();
-            var unused = wire.readUntilClosed();
+            var _ = wire.readUntilClosed();
         }
         assertThat(tls.failed()).isZero();
     }

@@ -200,11 +200,11 @@ final class MemTableTest {
     void clearedArenaRetainsBoundedMemoryAndShrinksAfterLightUse() {
         RecordArena arena = new RecordArena();
         for (int i = 0; i < 1_000; i++) {
-            long unused = arena.add(key("a"), new byte[10_000], 10_000);
+            var _ = arena.add(key("a"), new byte[10_000], 10_000);
         }
         arena.clear(4 << 20);
         assertThat(arena.heapBytes()).isEqualTo(4 << 20);
-        long unused = arena.add(key("a"), new byte[1], 1);
+        var _ = arena.add(key("a"), new byte[1], 1);
         assertThat(arena.heapBytes()).isEqualTo(4 << 20);
         arena.clear(4 << 20);
         assertThat(arena.heapBytes()).isEqualTo(512 << 10);

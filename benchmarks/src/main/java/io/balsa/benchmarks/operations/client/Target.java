@@ -28,7 +28,7 @@ public record Target(
     /** Reads the result of {@link #arguments}. */
     public static Target parse(List<String> arguments) {
         return new Target(
-                Protocol.valueOf(arguments.get(0)),
+                Protocol.valueOf(arguments.getFirst()),
                 arguments.get(1),
                 List.of(arguments.get(2).split(",")),
                 arguments.get(3).isEmpty() ? null : Path.of(arguments.get(3)));

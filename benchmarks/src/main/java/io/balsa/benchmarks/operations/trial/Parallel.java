@@ -37,7 +37,7 @@ public final class Parallel {
     }
 
     public static void forEach(int count, Action action) throws InterruptedException, ExecutionException {
-        var unused = map(count, number -> {
+        var _ = map(count, number -> {
             action.run(number);
             return true;
         });

@@ -59,12 +59,12 @@ public final class BalsaLock implements Lock {
 
     @Override
     public void lock() {
-        boolean unused = enter(() -> Optional.of(Calls.awaitLock(lock.acquireAsync(FOREVER))));
+        var _ = enter(() -> Optional.of(Calls.awaitLock(lock.acquireAsync(FOREVER))));
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        boolean unused = enterInterruptibly(() -> Optional.of(lock.acquire(FOREVER)));
+        var _ = enterInterruptibly(() -> Optional.of(lock.acquire(FOREVER)));
     }
 
     @Override
@@ -147,7 +147,7 @@ public final class BalsaLock implements Lock {
     /** Returns false if the lease no longer existed. */
     private boolean revoke(Held held) {
         try {
-            var unused = Calls.withInterruptCleared(() -> client.endLease(held.id()));
+            var _ = Calls.withInterruptCleared(() -> client.endLease(held.id()));
             return true;
         } catch (BalsaException failure) {
             // After a retry, the lease may be missing because the first attempt revoked it.

@@ -38,7 +38,7 @@ public final class BalsaLockRegistry implements ExpirableLockRegistry {
         this.client = Objects.requireNonNull(client, "client is null");
         this.prefix = Objects.requireNonNull(prefix, "prefix is null");
         this.ttl = ttl;
-        var unused = client.lock(prefix + "ttl").ttl(ttl); // Validates the TTL.
+        var _ = client.lock(prefix + "ttl").ttl(ttl); // Validates the TTL.
     }
 
     /**

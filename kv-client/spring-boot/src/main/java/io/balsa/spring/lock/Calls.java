@@ -49,14 +49,14 @@ final class Calls {
         try {
             // In a ForkJoinPool, join() would run other tasks on this thread, and they would share its locks.
             Phaser done = new Phaser(1);
-            var unused = acquisition.whenComplete((held, failure) -> done.arrive());
+            var _ = acquisition.whenComplete((held, failure) -> done.arrive());
             done.awaitAdvance(0);
             return acquisition.getNow(null);
         } catch (CompletionException wrapped) {
             throw wrapped.getCause() instanceof BalsaException failure ? failure : wrapped;
         } catch (RuntimeException | Error waitFailed) {
             acquisition.cancel(false);
-            var unused = acquisition.thenAccept(Held::close);
+            var _ = acquisition.thenAccept(Held::close);
             throw waitFailed;
         }
     }

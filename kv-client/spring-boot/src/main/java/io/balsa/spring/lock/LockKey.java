@@ -46,7 +46,7 @@ final class LockKey {
     /** Undoes a {@link #create} with an unknown outcome. Retrying it first ensures that it is not applied later. */
     void undoCreate() {
         try {
-            var unused = create();
+            var _ = create();
         } finally {
             delete();
         }
@@ -74,7 +74,7 @@ final class LockKey {
     /** Deletes the key, unless it belongs to another acquisition. */
     void delete() {
         Txn delete = Txn.when(Txn.value(key, value)).then(Txn.delete(key));
-        var unused = Calls.uninterruptibly(() -> client.commit(delete, CallOption.exactlyOnce()));
+        var _ = Calls.uninterruptibly(() -> client.commit(delete, CallOption.exactlyOnce()));
     }
 
     private static CallOption ttl(Duration time) {

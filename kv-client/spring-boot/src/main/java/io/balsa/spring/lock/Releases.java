@@ -54,7 +54,7 @@ final class Releases {
     }
 
     void runAfter(Duration delay, String key, Runnable release) {
-        var unused = background.schedule(
+        var _ = background.schedule(
                 () -> attempt(key, release), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
     }
 

@@ -177,7 +177,7 @@ public final class BatchLane {
             test = needsTest ? slot : null;
         }
         if (format == null || next.size() == 1) {
-            sendAlone(next.get(0), slot);
+            sendAlone(next.getFirst(), slot);
         } else if (next.isEmpty()) {
             sendTest(format, slot);
         } else {
@@ -195,7 +195,7 @@ public final class BatchLane {
         formats.testStarted(format);
         HttpTransport.Exchange request = transport.open(endpoint, BatchRequest.empty(format));
         Runnable disarm = timer.arm(REQUEST_MAX, request::abort);
-        var unused = request.reply().whenComplete((reply, failure) -> {
+        var _ = request.reply().whenComplete((reply, failure) -> {
             disarm.run();
             if (reply != null) {
                 formats.onTestResponse(format, reply);
@@ -278,7 +278,7 @@ public final class BatchLane {
         if (!exchange.assignRequest(request, new SentAlone(request, slot))) {
             request.abort();
         }
-        var unused = request.reply().whenComplete((reply, failure) -> {
+        var _ = request.reply().whenComplete((reply, failure) -> {
             if (reply != null) {
                 measure(slot);
             }
@@ -389,10 +389,10 @@ public final class BatchLane {
                     abandoned();
                 }
             }
-            var unused = request.reply().whenComplete(this::onResponse);
+            var _ = request.reply().whenComplete(this::onResponse);
             slot.releaseAfter(slotTime(operations));
             request.start();
-            if (operations.get(0).batchEntry.writeId() != null) {
+            if (operations.getFirst().batchEntry.writeId() != null) {
                 synchronized (BatchLane.this) {
                     unanswered.add(this);
                 }

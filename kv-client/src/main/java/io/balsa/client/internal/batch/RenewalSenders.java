@@ -64,7 +64,7 @@ public final class RenewalSenders {
                 return batches.open(endpoint, operation, cluster);
             }
             HttpTransport.Exchange exchange = alone.open(endpoint, operation, cluster);
-            var unused = exchange.reply().whenComplete((reply, failure) -> aloneSlots.release());
+            var _ = exchange.reply().whenComplete((reply, failure) -> aloneSlots.release());
             return exchange;
         }
     }

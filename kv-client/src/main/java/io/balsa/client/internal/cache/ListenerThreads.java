@@ -53,7 +53,7 @@ final class ListenerThreads implements Executor {
             }
         }
         for (Runnable delivery = next(); delivery != null; delivery = next()) {
-            boolean unused = Thread.interrupted(); // One listener's interrupt must not reach the next.
+            var _ = Thread.interrupted(); // One listener's interrupt must not reach the next.
             delivery.run();
         }
     }

@@ -104,7 +104,7 @@ public final class PrefixCache {
         }
         currentAtNanos = nanoTime.getAsLong();
         List<Change> all = View.NONE.listing(entries.values());
-        var unused = view.prepare(all).apply(all);
+        var _ = view.prepare(all).apply(all);
     }
 
     private <T> PrefixCache(
@@ -142,7 +142,7 @@ public final class PrefixCache {
                 () -> cached.fail(
                         "deadline",
                         "the cache was not loaded within " + deadline.toMillis() + " ms" + cached.lastError));
-        var unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             disarm.run();
             if (failure != null) {
                 cached.close();

@@ -34,10 +34,10 @@ public final class Callbacks implements AutoCloseable {
     /** Passes a call's result to {@code delivered} on the executor. Cancelling that future cancels the call. */
     <T> void deliver(CompletableFuture<T> call, CompletableFuture<T> delivered) {
         Completion completion = new Completion(() -> {
-            var unused = call.handle((value, failure) ->
+            var _ = call.handle((value, failure) ->
                     failure == null ? delivered.complete(value) : delivered.completeExceptionally(failure));
         });
-        var unused = call.whenComplete((value, failure) -> schedule(completion));
+        var _ = call.whenComplete((value, failure) -> schedule(completion));
         var unusedToo = delivered.whenComplete((value, failure) -> {
             completion.action = null;
             call.cancel(false);

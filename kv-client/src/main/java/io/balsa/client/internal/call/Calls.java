@@ -224,7 +224,7 @@ public final class Calls {
     /** Notes that the client waits for a lock until this future completes. */
     public void countLockWait(CompletableFuture<?> wait) {
         lockWaits.incrementAndGet();
-        var unused = wait.whenComplete((result, failure) -> lockWaits.decrementAndGet());
+        var _ = wait.whenComplete((result, failure) -> lockWaits.decrementAndGet());
     }
 
     /**
@@ -248,7 +248,7 @@ public final class Calls {
     public <T> CompletableFuture<T> startLockPoll(Call<T> call) {
         CompletableFuture<T> poll = startLongPoll(call);
         lockPolls.add(poll);
-        var unused = poll.whenComplete((result, failure) -> lockPolls.remove(poll));
+        var _ = poll.whenComplete((result, failure) -> lockPolls.remove(poll));
         return poll;
     }
 
@@ -334,7 +334,7 @@ public final class Calls {
                 visible = delivered;
             }
             invocation.deliversThrough(visible, delivered != null);
-            var unused = visible.whenComplete((value, error) -> {
+            var _ = visible.whenComplete((value, error) -> {
                 release(result, delivered);
                 inFlight.remove(invocation);
             });

@@ -33,7 +33,7 @@ public final class Futures {
     public static <A, B> CompletableFuture<B> map(
             CompletableFuture<A> call, Function<A, B> result, Function<RuntimeException, B> recover) {
         CompletableFuture<B> mapped = new CompletableFuture<>();
-        var unused = call.whenComplete((value, failure) -> {
+        var _ = call.whenComplete((value, failure) -> {
             try {
                 if (failure == null) {
                     mapped.complete(result.apply(value));

@@ -165,7 +165,7 @@ public final class Invocation<T> {
     }
 
     void start() {
-        var unused = result.whenComplete((value, error) -> release());
+        var _ = result.whenComplete((value, error) -> release());
         attemptNext();
     }
 
@@ -278,7 +278,7 @@ public final class Invocation<T> {
         OpenAttempt late = currentAt(among, unresponsive);
         if (late != null) {
             // Aborting triggers the next attempt. It has no effect if the request is already being sent.
-            var unused = late.exchange.abortUnsent(leaderChangedReason(leader));
+            var _ = late.exchange.abortUnsent(leaderChangedReason(leader));
         }
     }
 
@@ -457,7 +457,7 @@ public final class Invocation<T> {
             current = attempt;
             armTimeout(attempt, attempt.sentAtNanos);
         }
-        var unused = attempt.exchange
+        var _ = attempt.exchange
                 .reply()
                 .whenComplete((reply, error) -> guarded(() -> {
                     if (reply == null) {
@@ -799,7 +799,7 @@ public final class Invocation<T> {
                     : shared.credentials.isNewerThan(denied.tokenReadAtNanos);
             hasTriedNewToken = true;
         }
-        var unused = hasNewToken.thenAccept(again -> guarded(again ? () -> attempt(denied.endpoint()) : giveUp));
+        var _ = hasNewToken.thenAccept(again -> guarded(again ? () -> attempt(denied.endpoint()) : giveUp));
     }
 
     private void fail(String code, String why, @Nullable Throwable cause) {

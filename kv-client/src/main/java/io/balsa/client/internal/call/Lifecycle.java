@@ -67,7 +67,7 @@ public final class Lifecycle {
     public void track(CompletableFuture<?> done, Runnable cancel) {
         Task task = new Task(done, cancel);
         tasks.add(task);
-        var unused = done.whenComplete((result, failure) -> tasks.remove(task));
+        var _ = done.whenComplete((result, failure) -> tasks.remove(task));
         if (closed) {
             cancel.run();
         }

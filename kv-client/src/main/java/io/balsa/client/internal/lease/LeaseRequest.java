@@ -62,8 +62,7 @@ public final class LeaseRequest<R, T> {
         leases.lifecycle().track(settled, () -> leases.runCallback(() -> result.completeExceptionally(closed())));
         steps.start(() -> {
             CompletableFuture<R> response = sender.apply(call.reportingCluster(cluster -> grantor = cluster));
-            var unused =
-                    response.whenComplete(steps.after(response, call.options().deadline(), this::responded));
+            var _ = response.whenComplete(steps.after(response, call.options().deadline(), this::responded));
         });
         return result;
     }
@@ -73,7 +72,7 @@ public final class LeaseRequest<R, T> {
             String lock, Cluster cluster, Duration ttl, Function<Call<R>, CompletableFuture<R>> sender) {
         return start(request -> {
             CompletableFuture<R> response = sender.apply(request);
-            var unused = response.whenComplete((_, failure) -> {
+            var _ = response.whenComplete((_, failure) -> {
                 if (failure instanceof UnknownOutcomeException) {
                     // A proxy may always reject this route, which the recipes can do without.
                     boolean mayBeBlocked = call.operation().takesPermit() && FailureCodes.isFromProxy(failure);

@@ -64,7 +64,7 @@ public final class LeaseRevoker {
 
     private void track(String lock, CompletableFuture<?> done) {
         CompletableFuture<?> all = byLock.merge(lock, done, (a, b) -> CompletableFuture.allOf(a, b));
-        var unused = all.whenComplete((result, failure) -> byLock.remove(lock, all));
+        var _ = all.whenComplete((result, failure) -> byLock.remove(lock, all));
     }
 
     /**
@@ -98,7 +98,7 @@ public final class LeaseRevoker {
         lifecycle.track(calls.startInternal(LeaseCalls.info(lease, options).onlyIn(grantor))
                 .thenAccept(info -> {
                     if (info.keys() == 0) {
-                        var unused = release(lease, grantor, ttl, null, null);
+                        var _ = release(lease, grantor, ttl, null, null);
                     }
                 }));
     }
@@ -115,7 +115,7 @@ public final class LeaseRevoker {
             ended.complete(true);
         } else {
             Runnable disarm = timer.arm(calls.defaults().deadline(), () -> ended.complete(false));
-            var unused = all.whenComplete((result, failure) -> {
+            var _ = all.whenComplete((result, failure) -> {
                 disarm.run();
                 ended.complete(true);
             });
@@ -167,7 +167,7 @@ public final class LeaseRevoker {
             }
             boolean renews = call.operation().grantsLease();
             Call<T> attempt = renews ? call.within(left.isZero() ? ttl.dividedBy(2) : left) : call;
-            var unused = calls.startInternal(attempt.pacedInBackoff(job)).whenComplete((result, failure) -> {
+            var _ = calls.startInternal(attempt.pacedInBackoff(job)).whenComplete((result, failure) -> {
                 if (renews && failure instanceof UnknownOutcomeException) {
                     mayHaveRenewed = true;
                 }

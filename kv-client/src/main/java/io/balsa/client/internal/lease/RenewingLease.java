@@ -345,7 +345,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
             long sentAtNanos = leases.nowNanos();
             long deadlineNanos = beginRenewal(sentAtNanos, mayBeEarly);
             if (deadlineNanos > 0) {
-                var unused = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos), job)
+                var _ = leases.renew(id, grantor, Duration.ofNanos(deadlineNanos), job)
                         .whenComplete((granted, failure) -> renewalEnded(sentAtNanos, failure));
             }
         } catch (Throwable internal) {
@@ -629,7 +629,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
             }
         }
         if (mustRevoke) {
-            var unused = leases.releases()
+            var _ = leases.releases()
                     .release(id, grantor, Duration.ofNanos(4 * quarterNanos), lock, releaseReason(wasOverdue))
                     .thenRun(() -> revoked.complete(true));
         } else {

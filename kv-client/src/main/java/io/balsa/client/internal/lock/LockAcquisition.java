@@ -190,7 +190,7 @@ public final class LockAcquisition {
         if (limit.isExpired()) {
             state = leases.releases().isDelayed(lock.name()) ? State.REQUESTING_EARLY : State.REQUESTING;
             CompletableFuture<Boolean> released = leases.releases().pending(lock.name());
-            var unused = released.whenComplete(
+            var _ = released.whenComplete(
                     steps.after(released, options.deadline(), (done, failure) -> requestFirstEntry()));
         } else {
             requestFirstEntry();
@@ -260,7 +260,7 @@ public final class LockAcquisition {
     }
 
     private void waitInQueue(RenewingLease entry) {
-        var unused = entry.lost().thenRun(this::cancelPoll);
+        var _ = entry.lost().thenRun(this::cancelPoll);
         await(entry);
     }
 
@@ -323,7 +323,7 @@ public final class LockAcquisition {
         if (isFinished() || entry.hasEnded()) {
             next.cancel(false);
         }
-        var unused = next.whenComplete(steps.after(next, timeMax, (holder, failure) -> {
+        var _ = next.whenComplete(steps.after(next, timeMax, (holder, failure) -> {
             ended.run();
             polled(entry, failure);
         }));

@@ -25,7 +25,7 @@ public record LockSpec(String name, Duration ttl, String value, boolean isShared
 
     /** Throws IllegalArgumentException if the TTL is out of range. */
     public LockSpec withTtl(Duration newTtl) {
-        String unused = Lifetime.text(newTtl);
+        var _ = Lifetime.text(newTtl);
         return new LockSpec(name, newTtl, value, isShared);
     }
 
@@ -40,7 +40,7 @@ public record LockSpec(String name, Duration ttl, String value, boolean isShared
     /** Builds the request for this lock. If it {@code queues}, a lock that is held yields a queue entry. */
     Call<LockCalls.LockResponse> request(boolean queues, CallOptions options, Cluster cluster, LeaseRevoker releases) {
         return LockCalls.acquire(name, ttl, value, queues, options, lease -> {
-            var unused = releases.release(lease.id(), cluster, lease.ttl(), null, null);
+            var _ = releases.release(lease.id(), cluster, lease.ttl(), null, null);
         });
     }
 

@@ -43,7 +43,7 @@ final class SharedWait implements AutoCloseable {
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
         current = turn;
         Runnable disarm = calls.clock().arm(wait, () -> timeOut(turn));
-        var unused = turn.whenComplete((holds, failure) -> disarm.run());
+        var _ = turn.whenComplete((holds, failure) -> disarm.run());
         check();
         return turn;
     }
@@ -65,7 +65,7 @@ final class SharedWait implements AutoCloseable {
         CallOptions linearizable = calls.defaults().withConsistency(Consistency.LINEARIZABLE);
         CompletableFuture<Optional<Holder>> read = Locks.emptyIfFree(
                 calls.startInternal(LockCalls.holder(lock, linearizable).onlyIn(entry.grantor())));
-        var unused = read.whenComplete((holder, failure) -> {
+        var _ = read.whenComplete((holder, failure) -> {
             if (failure != null) {
                 turn.completeExceptionally(failure);
             } else if (holder.isEmpty()) {

@@ -37,7 +37,7 @@ final class AddressProbe extends ChannelInboundHandlerAdapter {
         Promise<HttpHeaders> responded = loop.newPromise();
         NioSocketChannel channel = new NioSocketChannel();
         channel.pipeline().addLast(Connection.codec(), new AddressProbe(responded, hostHeader));
-        var unused = loop.register(channel);
+        var _ = loop.register(channel);
         channel.connect(server).addListener(connected -> {
             if (!connected.isSuccess()) {
                 responded.tryFailure(connected.cause());
@@ -53,7 +53,7 @@ final class AddressProbe extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        var unused = context.writeAndFlush(
+        var _ = context.writeAndFlush(
                 Connection.request(REQUEST, hostHeader, REQUEST.body().get()));
     }
 

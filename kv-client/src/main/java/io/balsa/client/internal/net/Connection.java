@@ -117,7 +117,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Writes a large request in parts, whose completion distinguishes a slow link from a hung server. */
     private ChannelFuture writeInParts(FullHttpRequest request, NettyExchange sending) {
-        var unused = channel.write(
+        var _ = channel.write(
                 new DefaultHttpRequest(request.protocolVersion(), request.method(), request.uri(), request.headers()));
         ByteBuf rest = request.content();
         while (rest.readableBytes() > CHUNK_BYTES_MAX) {
@@ -296,7 +296,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     void close() {
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     @Override

@@ -235,7 +235,7 @@ final class ConnectionPool {
         idle.addFirst(connection);
         if (!isIdleCheckScheduled) {
             isIdleCheckScheduled = true;
-            var unused = loop.schedule(this::checkIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(this::checkIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
         }
         releaseSlot(finished);
     }
@@ -264,7 +264,7 @@ final class ConnectionPool {
         closeIdleBefore(System.nanoTime() - IDLE_NANOS_MAX);
         isIdleCheckScheduled = !idle.isEmpty();
         if (isIdleCheckScheduled) {
-            var unused = loop.schedule(this::checkIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(this::checkIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -73,7 +73,7 @@ final class Connector {
         this.addresses = addresses;
         this.tls = tls;
         this.observers = observers;
-        this.connectMillisMax = (int) Math.min(Math.max(1, connectTimeout.toMillis()), Integer.MAX_VALUE);
+        this.connectMillisMax = Math.clamp(connectTimeout.toMillis(), 1, Integer.MAX_VALUE);
         this.address = endpoint.address();
         this.hostHeader = endpoint.authority();
         this.needsVerification = tls.plainText().needsVerification(endpoint);
@@ -93,8 +93,7 @@ final class Connector {
 
     void connect(Caller caller) {
         if (endpoint.isTls()) {
-            var unused =
-                    tls.context().whenCompleteAsync((context, unusable) -> connect(caller, context, unusable), loop);
+            var _ = tls.context().whenCompleteAsync((context, unusable) -> connect(caller, context, unusable), loop);
             return;
         }
         String denialReason = tls.plainText().denialReason(endpoint);
@@ -161,7 +160,7 @@ final class Connector {
         void lookUp(boolean bypassCache) {
             hasBypassedCache = bypassCache;
             Future<?> slow = loop.schedule(this::fallBack, LOOKUP_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-            var unused = names.lookUp(endpoint.host(), bypassCache)
+            var _ = names.lookUp(endpoint.host(), bypassCache)
                     .whenCompleteAsync(
                             (found, unknown) -> {
                                 slow.cancel(false);
@@ -251,7 +250,7 @@ final class Connector {
                 NioSocketChannel channel = new NioSocketChannel();
                 channel.config().setTcpNoDelay(true).setConnectTimeoutMillis(connectMillisMax);
                 Runnable connected = caller.prepare(channel, hostHeader);
-                var unused = loop.register(channel);
+                var _ = loop.register(channel);
                 Future<?> usable = channel.connect(new InetSocketAddress(next, endpoint.port()));
                 if (context != null) {
                     usable = new TlsHandshake(

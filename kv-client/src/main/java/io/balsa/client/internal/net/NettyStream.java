@@ -192,7 +192,7 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
     }
 
     private static void close(Channel ended) {
-        var unused = ended.close();
+        var _ = ended.close();
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class NettyTransport implements HttpTransport {
         this.connectionsPerEndpointMax = connectionsPerEndpointMax;
         this.names = new HostResolver(resolver, new DaemonThreads(name + "-names").newPool());
         List<EventLoop> loops = newLoops(new DaemonThreads(name + "-io"));
-        this.main = new Lane(loops.get(0));
+        this.main = new Lane(loops.getFirst());
         this.urgent = new Lane(loops.get(1));
     }
 
@@ -148,7 +148,7 @@ public final class NettyTransport implements HttpTransport {
     public void close() {
         closed = true;
         running.forEach(NettyExchange::abort);
-        var unused = main.loop.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+        var _ = main.loop.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         var unusedToo = urgent.loop.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
         try {
             // Waiting on the event loop for its own termination would deadlock.

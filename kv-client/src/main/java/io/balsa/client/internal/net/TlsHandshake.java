@@ -58,7 +58,7 @@ final class TlsHandshake {
                 usable.setSuccess(channel);
             } else {
                 hasFailed = true;
-                var unused = channel.close();
+                var _ = channel.close();
                 usable.setFailure(explained.apply(
                         end.isSuccess() ? new IOException("the TLS handshake timed out") : end.cause()));
             }

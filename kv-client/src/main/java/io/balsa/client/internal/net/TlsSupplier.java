@@ -16,7 +16,7 @@ public record TlsSupplier(Supplier<SSLContext> contexts) implements TlsSource {
     public SSLContext read() throws IOException {
         try {
             SSLContext context = Objects.requireNonNull(contexts.get(), "the supplier returned null");
-            var unused = context.createSSLEngine(); // Throws unless the context is initialized.
+            var _ = context.createSSLEngine(); // Throws unless the context is initialized.
             return context;
         } catch (RuntimeException unusable) {
             throw new IOException("the SSLContext cannot be used: " + unusable.getMessage(), unusable);

@@ -83,7 +83,7 @@ public record PemFile(Path path, String text, @Nullable String readError) {
         }
         if (certificates.isEmpty()) {
             throw new IOException(
-                    path + " has no certificate, only " + blocks().get(0).label());
+                    path + " has no certificate, only " + blocks().getFirst().label());
         }
         return certificates;
     }

@@ -53,7 +53,7 @@ final class PrivateKeys {
             }
         }
         throw new IOException(file.path() + " has no private key, only "
-                + file.blocks().get(0).label());
+                + file.blocks().getFirst().label());
     }
 
     private static PrivateKey decode(PemFile file, byte[] pkcs8) throws IOException {

@@ -46,7 +46,7 @@ public final class TxnResponse implements Responses.FieldReader {
     public static byte[] body(HttpTransport.Reply reply) throws IOException {
         TxnResponse head = new TxnResponse();
         Responses.object(reply, head);
-        boolean unused = Responses.need("succeeded", head.succeeded);
+        var _ = Responses.need("succeeded", head.succeeded);
         return reply.body();
     }
 

@@ -157,7 +157,7 @@ public final class BarrierParty {
         if (!haveAllArrived) {
             return false;
         }
-        String newest = parties.id(arrived.get(arrived.size() - 1).key());
+        String newest = parties.id(arrived.getLast().key());
         Set<String> confirmed = confirmations.list(waiter).stream()
                 .filter(seen -> seen.valueText().equals(newest))
                 .map(seen -> confirmations.id(seen.key()))

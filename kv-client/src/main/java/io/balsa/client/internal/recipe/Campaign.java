@@ -170,7 +170,7 @@ public final class Campaign extends Supervisor.Task {
             LockAcquisition next = locks.acquireLeadership(lock, errors);
             latest = next;
             acquisition = next.result();
-            var unused = next.result().whenComplete((won, failure) -> advance());
+            var _ = next.result().whenComplete((won, failure) -> advance());
         } else if (joined != null && joined.isCompletedExceptionally()) {
             rejected(joined.handle((_, failure) -> failure).resultNow());
         } else if (joined != null && joined.isDone()) {
@@ -307,7 +307,7 @@ public final class Campaign extends Supervisor.Task {
         Throwable failure = null;
         try {
             lease.interruptOnLoss(Thread.currentThread());
-            var unused = lease.stepDownRequest().thenRunAsync(() -> giveWay(won), leases::runCallback);
+            var _ = lease.stepDownRequest().thenRunAsync(() -> giveWay(won), leases::runCallback);
             work.lead(won);
         } catch (InterruptedException asked) {
             // An interrupt is the normal way to end the task, whichever thread sent it.

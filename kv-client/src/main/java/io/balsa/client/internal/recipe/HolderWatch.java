@@ -51,7 +51,7 @@ public final class HolderWatch implements WatchSession.ClusterListener {
             holder = locks.holder(lock, linearizable); // If this throws, the watch retries the listener call.
         } catch (UnauthenticatedException | ForbiddenException denied) {
             refused(denied);
-            var unused = ownWatch.thenAccept(Watch::close);
+            var _ = ownWatch.thenAccept(Watch::close);
             return;
         }
         long fence = holder.map(Holder::fence).orElse(0L);

@@ -66,6 +66,6 @@ public final class OwnersWatch implements WatchListener {
             listener.accept(Collections.unmodifiableMap(changed));
         }
         hasReported = true;
-        changed.forEach((name, owner) -> reported.compute(name, (unused, before) -> owner.orElse(null)));
+        changed.forEach((name, owner) -> reported.compute(name, (_, before) -> owner.orElse(null)));
     }
 }

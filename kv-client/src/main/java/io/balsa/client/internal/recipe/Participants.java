@@ -102,11 +102,11 @@ public record Participants(String recipe, String prefix, int count, String unit)
      * only the later one fails.
      */
     void checkCount(List<KeyValue> items) {
-        if (!items.isEmpty() && !agrees(items.get(0))) {
+        if (!items.isEmpty() && !agrees(items.getFirst())) {
             throw new NotAppliedException(
                     "count_mismatch",
                     recipe + ": the number of " + unit + " is " + count + " in this call, but other participants use "
-                            + OneLine.of(items.get(0).valueText()));
+                            + OneLine.of(items.getFirst().valueText()));
         }
     }
 }

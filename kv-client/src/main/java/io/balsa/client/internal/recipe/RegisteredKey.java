@@ -102,7 +102,7 @@ public final class RegisteredKey {
     private TimeLimit nextProbe;
 
     public RegisteredKey(ClientParts parts, Key key, byte[] value, Duration ttl) {
-        String unused = Lifetime.text(ttl);
+        var _ = Lifetime.text(ttl);
         this.leases = parts.leases();
         if (leases.lifecycle().isClosed()) {
             throw Lifecycle.closed("register " + OneLine.of(key.toString()));
@@ -141,7 +141,7 @@ public final class RegisteredKey {
         Duration wait = failed != null && !failed.isExpired() ? failed.left() : act();
         if (wait != null) {
             Runnable disarm = wait.equals(TimeLimit.FOREVER) ? () -> {} : leases.schedule(wait, this::wake);
-            var unused = next.whenComplete(steps.after(next, wait, (woken, never) -> {
+            var _ = next.whenComplete(steps.after(next, wait, (woken, never) -> {
                 disarm.run();
                 step();
             }));
@@ -238,7 +238,7 @@ public final class RegisteredKey {
             }
             wake();
         });
-        var unused = own.lost().thenRun(this::wake);
+        var _ = own.lost().thenRun(this::wake);
         lease = own;
     }
 
@@ -269,7 +269,7 @@ public final class RegisteredKey {
     }
 
     private <T> @Nullable Duration await(CompletableFuture<T> response, Call<?> call, Consumer<T> succeeded) {
-        var unused = response.whenComplete(steps.after(response, call.options().deadline(), (result, failure) -> {
+        var _ = response.whenComplete(steps.after(response, call.options().deadline(), (result, failure) -> {
             if (failure == null) {
                 job.reset();
                 succeeded.accept(result);

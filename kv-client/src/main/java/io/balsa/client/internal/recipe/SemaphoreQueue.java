@@ -61,7 +61,7 @@ public final class SemaphoreQueue {
         try {
             waiter.wakeOn(queued);
             if (!waiter.await(queued::isDone, CHECK_DELAY)) {
-                boolean unused = permits.areComplete(waiter);
+                var _ = permits.areComplete(waiter);
             }
             Held first = queue.awaitHead(waiter, queued, head -> {
                 if (permits.areComplete(waiter)) {

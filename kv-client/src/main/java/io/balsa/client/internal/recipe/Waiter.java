@@ -158,7 +158,7 @@ public final class Waiter implements AutoCloseable {
             }
             CompletableFuture<Boolean> turn = new CompletableFuture<>();
             Runnable cancel = job.retry(limit.left(), () -> turn.complete(true));
-            var unused = turn.whenComplete((due, cancelled) -> cancel.run());
+            var _ = turn.whenComplete((due, cancelled) -> cancel.run());
             get(turn);
         }
     }
@@ -182,7 +182,7 @@ public final class Waiter implements AutoCloseable {
 
     /** Makes {@link #await} test its condition again when the future completes. */
     void wakeOn(CompletableFuture<?> event) {
-        var unused = event.whenComplete((result, failure) -> wakeUps.release());
+        var _ = event.whenComplete((result, failure) -> wakeUps.release());
     }
 
     /** Returns whether the condition became true in time. */
@@ -201,7 +201,7 @@ public final class Waiter implements AutoCloseable {
             // The client's clock ends the pause. The timeout covers a timer that an internal error has dropped.
             Runnable disarm = parts.leases().schedule(pause, wakeUps::release);
             try {
-                var unused = wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
+                var _ = wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
             }

@@ -115,7 +115,7 @@ public final class ConsistentListing {
         ListingChanges changes = new ListingChanges(query.reverse());
         Pass[] last = {new Pass(Long.MAX_VALUE, Long.MAX_VALUE)};
         try {
-            var unused = pass(this::page, page -> {
+            var _ = pass(this::page, page -> {
                 keep(page);
                 last[0] = readChanges(Math.min(last[0].oldest(), page.revision()), changes);
             });

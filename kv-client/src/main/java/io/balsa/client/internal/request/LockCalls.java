@@ -157,7 +157,7 @@ public final class LockCalls {
             Function<@Nullable String, CompletableFuture<LockPage>> fetch,
             List<Holder> holders,
             CompletableFuture<List<Holder>> all) {
-        var unused = all.whenComplete((result, failure) -> next.cancel(false));
+        var _ = all.whenComplete((result, failure) -> next.cancel(false));
         var unusedToo = next.whenComplete((page, failure) -> {
             if (failure != null) {
                 all.completeExceptionally(failure);

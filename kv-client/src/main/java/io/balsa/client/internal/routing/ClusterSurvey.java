@@ -79,7 +79,7 @@ public final class ClusterSurvey {
                 && !candidates.values().removeIf(Candidate::isIdle)) {
             return SEVERAL;
         }
-        Candidate candidate = candidates.computeIfAbsent(uuid, unused -> new Candidate());
+        Candidate candidate = candidates.computeIfAbsent(uuid, _ -> new Candidate());
         candidate.awaitsRound = !candidate.isIdle();
         if (!candidate.awaitsRound) {
             candidate.busyUntilNanos = timer.nanoTime() + STALLED_NANOS;
@@ -96,7 +96,7 @@ public final class ClusterSurvey {
     private synchronized void resume(String uuid, Candidate candidate) {
         candidate.busyUntilNanos = timer.nanoTime();
         if (candidate.awaitsRound) {
-            var unused = met(uuid);
+            var _ = met(uuid);
         }
     }
 
@@ -252,7 +252,7 @@ public final class ClusterSurvey {
             void send() {
                 HttpTransport.Exchange exchange = transport.openUrgent(server, ServerReport.STATUS.expecting(this));
                 Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
-                var unused = exchange.reply().whenComplete((reply, failure) -> {
+                var _ = exchange.reply().whenComplete((reply, failure) -> {
                     disarm.run();
                     // A proxy may drop the UUID's header, so this server may belong to the client's cluster.
                     onResponse(Objects.requireNonNullElse(

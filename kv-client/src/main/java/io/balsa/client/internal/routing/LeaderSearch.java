@@ -150,7 +150,7 @@ public final class LeaderSearch {
         }
         CompletableFuture<Found> result = CompletableFuture.completedFuture(found);
         for (Consumer<Found> waiter : finished.waiters) {
-            var unused = result.thenAccept(waiter); // One waiter's failure must not strand the others.
+            var _ = result.thenAccept(waiter); // One waiter's failure must not strand the others.
         }
     }
 
@@ -208,7 +208,7 @@ public final class LeaderSearch {
             if (!endpoints.all().contains(server)) {
                 timer.arm(UNVERIFIED_CONNECT_MAX, () -> request.abortUnsent(NO_CONNECTION));
             }
-            var unused = request.reply().whenComplete((reply, failure) -> {
+            var _ = request.reply().whenComplete((reply, failure) -> {
                 disarm.run();
                 boolean isInTime = isOpen.getAndSet(false);
                 if (!isInTime && reply == null) {

@@ -161,7 +161,7 @@ public final class MemberDiscovery {
                 ? transport.openUrgent(server, request.expecting(cluster))
                 : transport.open(server, request.expecting(cluster));
         Runnable disarm = timer.arm(REQUEST_MAX, exchange::abort);
-        var unused = exchange.reply().whenComplete((reply, failure) -> {
+        var _ = exchange.reply().whenComplete((reply, failure) -> {
             disarm.run();
             ServerReport report = ServerReport.of(reply);
             cluster.features().record(report);

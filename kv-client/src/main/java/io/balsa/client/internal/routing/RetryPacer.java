@@ -122,7 +122,7 @@ public final class RetryPacer {
     }
 
     private static long pauseNanos(long ageNanos, long maxNanos) {
-        long grown = ageNanos == 0 ? FIRST_PAUSE_NANOS : Math.min(Math.max(ageNanos, PAUSE_NANOS_MIN), PAUSE_NANOS_MAX);
+        long grown = ageNanos == 0 ? FIRST_PAUSE_NANOS : Math.clamp(ageNanos, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
         long nanos = Math.min(grown, maxNanos);
         return nanos - ThreadLocalRandom.current().nextLong(nanos / 4 + 1);
     }

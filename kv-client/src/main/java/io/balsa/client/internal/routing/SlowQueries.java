@@ -30,7 +30,7 @@ final class SlowQueries {
             return;
         }
         Runnable disarm = timer.arm(OVERDUE_MAX, query::abort);
-        var unused = query.reply().whenComplete((reply, failure) -> {
+        var _ = query.reply().whenComplete((reply, failure) -> {
             disarm.run();
             overdue.remove(server, query);
         });

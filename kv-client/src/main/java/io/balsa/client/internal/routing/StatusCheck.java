@@ -198,7 +198,7 @@ public final class StatusCheck {
                 slowQueries.timedOut(to, exchange);
                 onSilence.run();
             });
-            var unused = exchange.reply().whenComplete((reply, failure) -> {
+            var _ = exchange.reply().whenComplete((reply, failure) -> {
                 cancel.run();
                 if (reply != null || !isLate.get()) {
                     then.accept(reply, failure);

@@ -68,13 +68,13 @@ public final class BackgroundLog {
             return;
         }
         if (earlier <= 0) {
-            boolean unused = new TimeLimit(WRITE_WAIT).awaitUninterruptibly(lastLine);
+            var _ = new TimeLimit(WRITE_WAIT).awaitUninterruptibly(lastLine);
         }
     }
 
     /** Waits up to two seconds for the queued lines, which an exit would lose. */
     public void flush() {
-        boolean unused = new TimeLimit(FLUSH_WAIT).awaitUninterruptibly(lastLine);
+        var _ = new TimeLimit(FLUSH_WAIT).awaitUninterruptibly(lastLine);
     }
 
     private void run(Runnable line, String caller) {

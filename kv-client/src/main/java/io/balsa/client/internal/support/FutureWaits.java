@@ -44,7 +44,7 @@ public final class FutureWaits {
 
     private static void await(CompletableFuture<?> future, long timeoutNanos) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
-        var unused = future.whenComplete((result, failure) -> done.countDown());
+        var _ = future.whenComplete((result, failure) -> done.countDown());
         ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
             @Override
             public boolean isReleasable() {

@@ -105,7 +105,7 @@ public final class Supervisor implements AutoCloseable {
         while (!closed) {
             try {
                 LockSupport.parkNanos(TICK_NANOS);
-                boolean unused = Thread.interrupted(); // A set flag would make every park return immediately.
+                var _ = Thread.interrupted(); // A set flag would make every park return immediately.
                 long nowNanos = clock.nanoTimeWithSuspends();
                 enforceAll(nowNanos);
                 if (ticksToSkip > 0) {

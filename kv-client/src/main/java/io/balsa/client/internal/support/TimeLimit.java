@@ -43,7 +43,7 @@ public final class TimeLimit {
     public boolean awaitUninterruptibly(CompletableFuture<?> future) {
         // Unlike FutureWaits.get, a latch does not throw in a ForkJoinPool that cannot add a thread.
         CountDownLatch done = new CountDownLatch(1);
-        var unused = future.whenComplete((result, failure) -> done.countDown());
+        var _ = future.whenComplete((result, failure) -> done.countDown());
         boolean interrupted = false;
         while (!future.isDone() && !isExpired()) {
             try {

@@ -90,7 +90,7 @@ public final class RetryingListener implements WatchListener, AutoCloseable {
 
     private void pause(long nanos) {
         try {
-            var unused = closed.await(nanos, TimeUnit.NANOSECONDS);
+            var _ = closed.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException byTheListener) {
             // Only the listener can have interrupted this client thread. That merely shortens the delay.
         }

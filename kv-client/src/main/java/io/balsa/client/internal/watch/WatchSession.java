@@ -220,7 +220,7 @@ public final class WatchSession implements Watch {
         if (listener.isClosed()) {
             return;
         }
-        var unused = changeRequest(); // The last read may have failed after it had completed a listing.
+        var _ = changeRequest(); // The last read may have failed after it had completed a listing.
         if (cluster.isReplaced()) {
             followReplacement();
         }
@@ -263,7 +263,7 @@ public final class WatchSession implements Watch {
         }
         Duration timeout = hasReceivedEvent && !hasHeartbeats ? Watches.IDLE_TIMEOUT : HEARTBEAT_TIMEOUT;
         CompletableFuture<HttpTransport.Part> read = from.read(timeout, watches.timer);
-        var unused = read.whenCompleteAsync(
+        var _ = read.whenCompleteAsync(
                 steps.after(read, timeout, (part, failure) -> onRead(from, part, failure)), watches.threads);
     }
 
@@ -401,7 +401,7 @@ public final class WatchSession implements Watch {
             if (currentEndpoint != null) {
                 attempts.add(currentEndpoint, refused.text());
             }
-            Operation<?> watch = Operation.read(toString(), RequestTarget.path(""), unused -> "");
+            Operation<?> watch = Operation.read(toString(), RequestTarget.path(""), _ -> "");
             throw new CallFailure(watches.exceptions, watch, attempts.list(), false)
                     .refusal(code, refused, watches.credentials);
         }
@@ -417,7 +417,7 @@ public final class WatchSession implements Watch {
         hasTriedNewToken = true;
         CompletableFuture<Boolean> hasNewToken =
                 mayBeOld ? watches.credentials.isNewerThan(tokenReadAtNanos) : CompletableFuture.completedFuture(false);
-        var unused = hasNewToken.whenCompleteAsync(
+        var _ = hasNewToken.whenCompleteAsync(
                 steps.after(hasNewToken, Watches.IDLE_TIMEOUT, (again, failure) -> {
                     if (failure != null || again) {
                         tried.clear();

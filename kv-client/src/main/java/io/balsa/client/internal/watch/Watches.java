@@ -101,7 +101,7 @@ public final class Watches implements AutoCloseable {
         }
         Runnable disarm = schedule(deadline, () -> watch.stopWaiting("deadline", late(deadline)));
         CompletableFuture<Watch> result = started.thenApply(inTime -> watch);
-        var unused = result.whenComplete((opened, failure) -> {
+        var _ = result.whenComplete((opened, failure) -> {
             disarm.run();
             if (failure != null) {
                 watch.close();

@@ -37,7 +37,7 @@ final class CallSlotsTest {
                 .deadline(Duration.ofHours(1))
                 .inFlightMax(1)
                 .build();
-        var unused = client.putAsync("first", "v");
+        var _ = client.putAsync("first", "v");
     }
 
     @AfterEach

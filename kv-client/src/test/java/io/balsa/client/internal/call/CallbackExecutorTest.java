@@ -212,7 +212,7 @@ final class CallbackExecutorTest {
     private <T> T onAnswer(BalsaClient client, Supplier<T> code) throws Exception {
         CompletableFuture<T> done = new CompletableFuture<>();
         CompletableFuture<PutResult> call = client.putAsync("first", "v");
-        var unused = call.thenRun(() -> done.complete(code.get()));
+        var _ = call.thenRun(() -> done.complete(code.get()));
         attached.release();
         return done.get(5, TimeUnit.SECONDS);
     }

@@ -37,7 +37,7 @@ final class DeadlineSupervisionTest {
     }
 
     private Held lead(BalsaClient client) throws InterruptedException {
-        var unused = client.lock("job").ttl(Duration.ofSeconds(3)).elect(held -> {
+        var _ = client.lock("job").ttl(Duration.ofSeconds(3)).elect(held -> {
             try {
                 terms.add(held);
                 new CountDownLatch(1).await();
@@ -49,7 +49,7 @@ final class DeadlineSupervisionTest {
     }
 
     private void blockTimer(BalsaClient client) {
-        var unused = ClientInternals.parts(client).leases().schedule(Duration.ZERO, testEnded::join);
+        var _ = ClientInternals.parts(client).leases().schedule(Duration.ZERO, testEnded::join);
     }
 
     @Test
@@ -80,7 +80,7 @@ final class DeadlineSupervisionTest {
         try (FakeServer server = new FakeServer(locks);
                 BalsaClient client = BalsaClient.connect(server.url())) {
             Held held = lead(client);
-            var unused = held.lost().thenRun(testEnded::join);
+            var _ = held.lost().thenRun(testEnded::join);
             locks.revoke(held.fence());
             assertThat(interrupted).succeedsWithin(LONG);
         }

@@ -281,7 +281,7 @@ final class DeadlineTest {
                         .build()) {
             Thread caller = Thread.currentThread();
             Thread interrupter = new Thread(() -> {
-                var unused = awaitRequest(hole);
+                var _ = awaitRequest(hole);
                 caller.interrupt();
             });
             interrupter.start();

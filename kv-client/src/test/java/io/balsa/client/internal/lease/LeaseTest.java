@@ -332,7 +332,7 @@ final class LeaseTest {
         CountDownLatch blocked = new CountDownLatch(4);
         CountDownLatch mayGoOn = new CountDownLatch(1);
         for (int i = 0; i < 4; i++) {
-            var unused = client.putAsync("k" + i, "v").thenRun(() -> {
+            var _ = client.putAsync("k" + i, "v").thenRun(() -> {
                 blocked.countDown();
                 BatchFixture.awaitQuietly(mayGoOn);
             });

@@ -234,7 +234,7 @@ final class WaiterOutageTest {
     void waitsOfOneClientAllResumeSoonAfterAFailover() {
         List<Sent> polls = new ArrayList<>();
         for (int i = 0; i < 4; i++) { // Further waits would share a watch.
-            var unused = lock().acquireAsync(FOREVER);
+            var _ = lock().acquireAsync(FOREVER);
             client.next("/v1/locks").respond(granted(202, "lease"));
             polls.add(client.next("/v1/locks/job?place=7"));
         }
@@ -272,7 +272,7 @@ final class WaiterOutageTest {
     @Test
     @Tag("extended")
     void waiterRejoinsIfItsEntryHasExpired() {
-        var unused = queue(LockAcquisition.Progress.IGNORED);
+        var _ = queue(LockAcquisition.Progress.IGNORED);
         run(20_000, request -> NO_LEADER);
 
         Await.until(() -> run(100, request -> isPoll(request) || isRenewal(request) ? NOT_FOUND : null).stream()
@@ -377,7 +377,7 @@ final class WaiterOutageTest {
     @Tag("extended")
     void waiterRepeatsItsPollOnceAfterAnElection() {
         client.endpoints.recordTerm(leader, 2);
-        var unused = queue(LockAcquisition.Progress.IGNORED);
+        var _ = queue(LockAcquisition.Progress.IGNORED);
         run(4_000, this::whileHeldByAnother);
 
         client.endpoints.recordTerm(leader, 3);

@@ -28,7 +28,7 @@ final class BatchAnswerFuzzTest implements FuzzTest {
             for (HttpTransport.Reply reply : replies) {
                 boolean isUnreadable = reply.body().length == 0;
                 assertThat(isUnreadable || Responses.isJson(reply)).isTrue();
-                var unused = BatchResponse.mustBeResent(reply);
+                var _ = BatchResponse.mustBeResent(reply);
             }
         }
     }

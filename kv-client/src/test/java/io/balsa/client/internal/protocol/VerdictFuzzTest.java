@@ -33,7 +33,7 @@ final class VerdictFuzzTest implements FuzzTest {
             assertThat(Endpoint.parse(endpoint.url())).isEqualTo(endpoint);
             assertThat(endpoint.port()).isBetween(1, 65_535);
             assertThat(endpoint.authority()).doesNotContain("%");
-            var unused = endpoint.address();
+            var _ = endpoint.address();
         }
         for (int status : new int[] {200, 302, 307, 400, 408, 429, 503}) {
             Outcome outcome = Outcome.of(new HttpTransport.Reply(status, text, text, input));

@@ -85,7 +85,7 @@ final class ResponsesFuzzTest implements FuzzTest {
             HttpTransport.Reply reply = new HttpTransport.Reply(status, "", "", input);
             for (Operation.Decoder<?> reader : READERS) {
                 try {
-                    var unused = reader.decode(reply);
+                    var _ = reader.decode(reply);
                 } catch (IOException notWhatTheContractSays) {
                     // As promised.
                 }

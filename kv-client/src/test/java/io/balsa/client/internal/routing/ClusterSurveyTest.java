@@ -34,7 +34,7 @@ final class ClusterSurveyTest {
     /** The client meets the cluster at the first endpoint once, and then some time passes. */
     private void meet(String first, String second, int millis) {
         served = Map.of(FIRST, first, SECOND, second);
-        var unused = survey.met(first);
+        var _ = survey.met(first);
         for (int passed = 0; passed < millis; passed += 50) {
             clock.advance(Duration.ofMillis(50));
         }
@@ -99,7 +99,7 @@ final class ClusterSurveyTest {
         public Exchange open(Endpoint endpoint, Request request) {
             queries++;
             String uuid = Objects.requireNonNull(served.get(endpoint));
-            var unused = Objects.requireNonNull(request.cluster()).check(endpoint, uuid, !uuid.equals("leftover"));
+            var _ = Objects.requireNonNull(request.cluster()).check(endpoint, uuid, !uuid.equals("leftover"));
             return new Answered(CompletableFuture.completedFuture(new Reply(204, "", "", new byte[0])));
         }
 

@@ -105,7 +105,7 @@ final class Traffic implements LoadEngine.Operations, AutoCloseable {
                         .thenAccept(Held::close);
         };
         Completion completion = caller.completion(Objects.requireNonNull(tallies.get(kind)));
-        var unused = end.whenComplete((response, failure) -> {
+        var _ = end.whenComplete((response, failure) -> {
             if (failure == null) {
                 completion.done();
             } else {

@@ -49,7 +49,7 @@ final class PemDirectory {
     @Nullable
     X509Certificate readCertificate(String name) throws IOException {
         Path file = certificate(name);
-        return Files.notExists(file) ? null : PemFile.read(file).certificates().get(0);
+        return Files.notExists(file) ? null : PemFile.read(file).certificates().getFirst();
     }
 
     /** Reads a private key and checks that it matches {@code certificate}. */

@@ -61,7 +61,7 @@ record Subject(String name, List<String> hosts) {
     static Subject of(String name, X509Certificate earlier) {
         try {
             // Without its names, a server would be renewed as a client.
-            var unused = earlier.getSubjectAlternativeNames();
+            var _ = earlier.getSubjectAlternativeNames();
         } catch (CertificateParsingException cause) {
             throw new IllegalArgumentException(
                     "the certificate contains malformed names: " + cause.getMessage(), cause);

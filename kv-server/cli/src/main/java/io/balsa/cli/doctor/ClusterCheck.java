@@ -87,7 +87,7 @@ final class ClusterCheck {
                     survey.hasLeader()
                             ? "To make the number of voters odd, add a server, or remove one with 'balsa member remove ID'."
                             : "Once the cluster has a leader again, make the number of voters odd.");
-            diagnosis.finding(HelmRelease.of(voters.get(0).text("raftAddress"))
+            diagnosis.finding(HelmRelease.of(voters.getFirst().text("raftAddress"))
                     .map(release -> release.adapt(even))
                     .orElse(even));
         }
@@ -120,11 +120,11 @@ final class ClusterCheck {
         if (exposed.isEmpty()) {
             return;
         }
-        Response authentication = access.apply(responding.get(0));
+        Response authentication = access.apply(responding.getFirst());
         if (!authentication.isOk()) {
             diagnosis.finding(
                     Finding.NOT_CHECKED,
-                    responding.get(0).name(),
+                    responding.getFirst().name(),
                     "the server did not report whether authentication is on: " + authentication.failure(),
                     "Check again when the cluster is healthy.");
         } else if (!authentication.body().isTrue("enabled")) {

@@ -67,7 +67,7 @@ public final class EtcdApi {
     /** Writes the keys in one revision. */
     public void put(List<EtcdKey> keys) throws IOException {
         if (keys.size() == 1) { // The largest values do not fit into a transaction.
-            gateway.call("kv/put", putRequest(keys.get(0)));
+            gateway.call("kv/put", putRequest(keys.getFirst()));
         } else {
             transact("request_put", keys, EtcdApi::putRequest);
         }

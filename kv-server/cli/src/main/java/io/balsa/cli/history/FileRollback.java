@@ -45,7 +45,7 @@ record FileRollback(BalsaClient client, String prefix, CommandText command) {
             return;
         }
         long revision = target.revision();
-        String problem = changes.get(0).describe() + " at revision " + revision + "; nothing was rolled back; ";
+        String problem = changes.getFirst().describe() + " at revision " + revision + "; nothing was rolled back; ";
         String changed = commonDirectory(differences);
         if (changed != null
                 && changed.length() > prefix.length()

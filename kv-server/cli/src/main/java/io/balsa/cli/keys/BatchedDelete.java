@@ -60,9 +60,9 @@ public final class BatchedDelete {
         Progress progress = new Progress(err);
         Iterator<KeyValue> entries =
                 client.scan(query.withPageSize(PAGE_SIZE), CURRENT).iterator();
-        for (List<TxnOperation> batch = nextBatch(entries, last.get(0).key());
+        for (List<TxnOperation> batch = nextBatch(entries, last.getFirst().key());
                 !batch.isEmpty();
-                batch = nextBatch(entries, last.get(0).key())) {
+                batch = nextBatch(entries, last.getFirst().key())) {
             commit(batch);
             if (total.capped() || deleted >= total.keys()) {
                 progress.update("keys deleted", deleted);

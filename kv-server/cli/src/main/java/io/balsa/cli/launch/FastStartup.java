@@ -36,7 +36,7 @@ public final class FastStartup {
         loader.setDaemon(true);
         loader.start();
         T result = parser.get();
-        var unused = new JsonFactory(); // This thread usually finishes first.
+        var _ = new JsonFactory(); // This thread usually finishes first.
         try {
             loader.join();
         } catch (InterruptedException interrupted) {

@@ -1,7 +1,6 @@
 package io.balsa.cli.launch;
 
 import io.balsa.base.arguments.Arguments;
-import io.balsa.kv.Outcome;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.node.Storage;
 import io.balsa.node.StorageException;
@@ -127,7 +126,7 @@ public final class RecoverCommand extends OfflineCommand {
                 out.println("  the stored data is at revision " + machine.revision() + ", as of log entry "
                         + machine.lastApplied());
                 // Validate first, so that a dry run also reports a wrong clock or --min-revision.
-                long unused = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
+                var _ = revisions.firstRevision(machine.revision(), Instant.EPOCH, Instant.now());
                 if (yes) {
                     revisions.requireChoice(appliedInMemory(store));
                     convert(store, machine, cluster, out);
@@ -220,7 +219,7 @@ public final class RecoverCommand extends OfflineCommand {
                 if (entry.isNoOp()) {
                     machine.applyNoOp(entry.index());
                 } else {
-                    Outcome unused = entry.kind() == LogEntry.Kind.MEMBERSHIP
+                    var _ = entry.kind() == LogEntry.Kind.MEMBERSHIP
                             ? machine.applyMembership(
                                     entry.index(),
                                     entry.command(),

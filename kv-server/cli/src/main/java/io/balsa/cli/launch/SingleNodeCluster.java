@@ -4,7 +4,6 @@ import io.balsa.base.logging.ShellWords;
 import io.balsa.cli.plan.Values;
 import io.balsa.kv.Access;
 import io.balsa.kv.CommandVersions;
-import io.balsa.kv.Outcome;
 import io.balsa.kv.machine.KvStateMachine;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.HardState;
@@ -84,7 +83,7 @@ record SingleNodeCluster(String id, String raft) {
         machine.resetForNewCluster(firstRevision, !revisions.isAheadOfClock(firstRevision), store::checkpoint);
         long index = machine.lastApplied();
         LogEntry membership = membership(store.directory(), index + 1, term);
-        Outcome unused = machine.applyMembership(membership.index(), membership.command(), CommandVersions.FLOOR);
+        var _ = machine.applyMembership(membership.index(), membership.command(), CommandVersions.FLOOR);
         store.checkpoint();
         store.leaveCluster();
         store.log().write(new HardState(term, null), List.of());

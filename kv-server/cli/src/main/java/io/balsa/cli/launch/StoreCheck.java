@@ -50,7 +50,7 @@ final class StoreCheck {
         List<String> problems = new ArrayList<>();
         try {
             if (DataDirectory.belongsToMember(directory)) {
-                problems.addAll(copies.get(0).damage());
+                problems.addAll(copies.getFirst().damage());
             }
         } catch (CorruptStoreException | UnreadableFileException lostIdentity) {
             problems.add(String.valueOf(lostIdentity.getMessage()));

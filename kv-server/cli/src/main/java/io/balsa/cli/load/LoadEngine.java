@@ -64,7 +64,7 @@ public final class LoadEngine {
     public static LoadEngine start(Operations operations, Schedule schedule, Duration length) {
         LoadEngine engine = new LoadEngine(operations, schedule, length);
         engine.clients.forEach(Client::next);
-        var unused = engine.timer.scheduleWithFixedDelay(
+        var _ = engine.timer.scheduleWithFixedDelay(
                 engine::checkTimeouts, TIMEOUT_CHECK_MILLIS, TIMEOUT_CHECK_MILLIS, TimeUnit.MILLISECONDS);
         return engine;
     }
@@ -151,7 +151,7 @@ public final class LoadEngine {
 
         private void after(long nanos, Runnable task) {
             busy = false;
-            var unused = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+            var _ = timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
         }
     }
 

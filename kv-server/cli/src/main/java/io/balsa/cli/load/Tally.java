@@ -44,11 +44,11 @@ public final class Tally {
     /** Counts a failure. Its latency is not recorded, because quick rejections would make a system look fast. */
     void failed(String reason) {
         String group = failures.size() < REASONS_MAX || failures.containsKey(reason) ? reason : "other";
-        failures.computeIfAbsent(group, unused -> new LongAdder()).increment();
+        failures.computeIfAbsent(group, _ -> new LongAdder()).increment();
     }
 
     void addLatency(long nanos) {
-        latencies.recordValue(Math.min(Math.max(nanos, 1), NANOS_MAX));
+        latencies.recordValue(Math.clamp(nanos, 1, NANOS_MAX));
     }
 
     /** Returns what was recorded since the previous call, and starts a new interval. */

@@ -129,7 +129,7 @@ public final class PlanWriter {
                                 + "; free space or raise --quota-mb first, or use 'balsa rollback --non-atomic' if"
                                 + " they may see a part of these deletions");
             }
-            var unused = forEachMarkedBatch(batch -> {
+            var _ = forEachMarkedBatch(batch -> {
                 commitWithRoot(marks.root(), marks.value(), batch, !hasWritten(), plan.onlyDeletes());
                 applied += batch.size();
             });

@@ -45,7 +45,7 @@ public final class Messages implements AutoCloseable {
 
     /** Ensures that printing needs nothing more from the jar. */
     void loadClasses() {
-        var unused = line("");
+        var _ = line("");
         queue.add(() -> {}, false);
         queue.release();
     }

@@ -52,7 +52,7 @@ final class Spawner {
             // Like execvp, run a script without a #! line in the shell.
             result = spawn(shell("exec \"$@\"", "sh", command), environment.entries(), group, STDIN, descriptors::own);
         }
-        return pid(result, command.get(0), result == -ENOENT ? ExitCodes.COMMAND_NOT_FOUND : ExitCodes.CANNOT_RUN);
+        return pid(result, command.getFirst(), result == -ENOENT ? ExitCodes.COMMAND_NOT_FOUND : ExitCodes.CANNOT_RUN);
     }
 
     /** Starts a script as the leader of a new process group and returns its pid. Its standard input ends when this process dies. */

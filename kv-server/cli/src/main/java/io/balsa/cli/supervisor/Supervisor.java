@@ -84,7 +84,7 @@ public final class Supervisor implements AutoCloseable {
             if (!signals.jobStarts() || !lease.isAlive()) {
                 return requestedExit();
             }
-            var unused = lease.lost().thenRun(signals::wake);
+            var _ = lease.lost().thenRun(signals::wake);
             job.start(command, new Environment(variables), expiry);
             return supervise(job, lease, expiry, leftovers);
         } catch (StartException failed) {

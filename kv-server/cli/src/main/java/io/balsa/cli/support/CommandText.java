@@ -92,7 +92,7 @@ public record CommandText(String name, List<String> parameters, Map<String, List
         } else {
             words.addAll(0, quotedParameters);
         }
-        words.add(0, "balsa " + name);
+        words.addFirst("balsa " + name);
         return String.join(" ", words);
     }
 

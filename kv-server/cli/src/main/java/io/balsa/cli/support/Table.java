@@ -73,7 +73,7 @@ public final class Table {
         if (rows.isEmpty()) {
             return;
         }
-        int[] widths = new int[rows.get(0).length];
+        int[] widths = new int[rows.getFirst().length];
         for (String[] row : rows) {
             for (int i = 0; i < row.length; i++) {
                 widths[i] = Math.max(widths[i], row[i].length());

@@ -75,7 +75,7 @@ public final class Times {
                     time + " does not exist in " + zone + ", because the clocks went forward");
         }
         if (offsets.size() > 1) {
-            throw new IllegalArgumentException(time + " occurs twice in " + zone + "; use " + time + offsets.get(0)
+            throw new IllegalArgumentException(time + " occurs twice in " + zone + "; use " + time + offsets.getFirst()
                     + " for the first or " + time + offsets.get(1) + " for the second");
         }
         return time.atZone(zone);

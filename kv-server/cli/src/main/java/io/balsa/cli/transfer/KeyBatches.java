@@ -33,7 +33,7 @@ final class KeyBatches implements KeySpool.Sink {
     @Override
     public void accept(EtcdKey key) throws IOException {
         boolean isFull = batch.size() == Command.Txn.ENTRIES_MAX || bytes + key.bytes() > BYTES_MAX;
-        if (isFull || (!batch.isEmpty() && batch.get(0).lease() != key.lease())) {
+        if (isFull || (!batch.isEmpty() && batch.getFirst().lease() != key.lease())) {
             flush();
         }
         batch.add(key);

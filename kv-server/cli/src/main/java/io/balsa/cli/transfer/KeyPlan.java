@@ -123,7 +123,7 @@ final class KeyPlan implements KeyComparison, Closeable {
     }
 
     private static void write(EtcdApi balsa, List<EtcdKey> batch, Map<Long, Long> ungranted) throws IOException {
-        long lease = batch.get(0).lease();
+        long lease = batch.getFirst().lease();
         Long seconds = ungranted.remove(lease);
         if (seconds != null) {
             balsa.grant(lease, seconds);

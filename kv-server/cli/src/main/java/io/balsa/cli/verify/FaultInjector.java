@@ -58,7 +58,7 @@ final class FaultInjector {
 
     private void transfer() {
         try {
-            String unused = client.transferLeadership(null, TRANSFER);
+            var _ = client.transferLeadership(null, TRANSFER);
             transfers++;
         } catch (BalsaException rejected) {
             warnings.add("the leadership transfer failed: " + rejected.getMessage());

@@ -30,13 +30,12 @@ final class Progress {
     private final Map<String, LongAdder> failures = new ConcurrentSkipListMap<>();
 
     void completed(Kind kind) {
-        done.computeIfAbsent(kind, unused -> new LongAdder()).increment();
+        done.computeIfAbsent(kind, _ -> new LongAdder()).increment();
     }
 
     void failed(BalsaException failure) {
         String outcome = failure instanceof UnknownOutcomeException ? "unknown " : "not_applied ";
-        failures.computeIfAbsent(outcome + failure.code(), unused -> new LongAdder())
-                .increment();
+        failures.computeIfAbsent(outcome + failure.code(), _ -> new LongAdder()).increment();
     }
 
     long done(Kind kind) {

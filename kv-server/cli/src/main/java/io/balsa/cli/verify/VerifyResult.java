@@ -37,7 +37,7 @@ record VerifyResult(List<String> violations, List<String> doubts) {
         List<String> doubts = new ArrayList<>();
         LinearizabilityChecker.Verdict verdict = LinearizabilityChecker.check(history);
         if (verdict instanceof LinearizabilityChecker.Verdict.Violation violation) {
-            violations.add(0, text(violation, CounterExample.of(history)));
+            violations.addFirst(text(violation, CounterExample.of(history)));
         } else if (verdict instanceof LinearizabilityChecker.Verdict.TooHard tooHard) {
             doubts.add("the history of " + tooHard.key() + " was too complex to check; try a lower --rate");
         }
@@ -65,7 +65,7 @@ record VerifyResult(List<String> violations, List<String> doubts) {
         }
         if (shown.otherWrites() > 0) {
             text.append("\nThis holds regardless of the outcome of the other writes to ")
-                    .append(shown.answers().get(0).key())
+                    .append(shown.answers().getFirst().key())
                     .append(" up to that point. Number of such writes: ")
                     .append(shown.otherWrites());
         }

@@ -201,6 +201,6 @@ public final class FullDiskCheck implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        boolean unused = run("umount", "-l", disk.toString());
+        var _ = run("umount", "-l", disk.toString());
     }
 }

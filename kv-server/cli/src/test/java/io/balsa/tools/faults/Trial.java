@@ -104,7 +104,7 @@ final class Trial implements AutoCloseable {
             }
             Register register = history().newRegister(SMALL_VALUE_BYTES);
             String value = register.beginWrite();
-            var unused = cluster.kv()
+            var _ = cluster.kv()
                     .putAsync(survivors.get(i % survivors.size()).http(), register.key(), value)
                     .thenAccept(outcome -> {
                         register.endWrite(outcome);

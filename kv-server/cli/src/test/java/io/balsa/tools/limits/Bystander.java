@@ -32,7 +32,7 @@ final class Bystander implements AutoCloseable {
         this.client = client;
         lock = client.lock("bystander").ttl(ttl).acquire(Duration.ofSeconds(60));
         writtenAtNanos = System.nanoTime();
-        var unused = thread.scheduleWithFixedDelay(this::write, 0, writeInterval.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::write, 0, writeInterval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void write() {

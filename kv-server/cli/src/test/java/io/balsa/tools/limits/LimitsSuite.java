@@ -53,7 +53,7 @@ public final class LimitsSuite {
         LimitsSuite suite = new LimitsSuite(new LocalCluster(Path.of(arguments[0]), Integer.parseInt(arguments[1])));
         ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
         try {
-            var unused = sampler.scheduleAtFixedRate(suite::sampleMemory, 0, 50, TimeUnit.MILLISECONDS);
+            var _ = sampler.scheduleAtFixedRate(suite::sampleMemory, 0, 50, TimeUnit.MILLISECONDS);
             suite.run(
                     Pattern.compile(arguments[2]),
                     Stream.of(arguments).skip(3).map(Crowd.Pace::valueOf).toList());

@@ -102,7 +102,7 @@ final class RawCall {
                 })
                 .connect(InetAddress.getLoopbackAddress(), port)
                 .channel();
-        var unused = channel.closeFuture().addListener(closed -> ended(DISCONNECTED));
+        var _ = channel.closeFuture().addListener(closed -> ended(DISCONNECTED));
     }
 
     private void ended(String result) {
@@ -121,7 +121,7 @@ final class RawCall {
     /** Closes the socket without sending GOAWAY. */
     void close() {
         ChannelHandlerContext first = channel.pipeline().firstContext();
-        var unused = first == null ? channel.close() : first.close();
+        var _ = first == null ? channel.close() : first.close();
     }
 
     private final class Grpc extends Http2ChannelDuplexHandler {
@@ -138,8 +138,8 @@ final class RawCall {
                     .set("grpc-encoding", "gzip")
                     .set("token", request.token);
             boolean last = request.complete && request.method.kind() != Method.Kind.BIDIRECTIONAL;
-            var unused = context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
-            unused = context.writeAndFlush(new DefaultHttp2DataFrame(request.sent(), last).stream(stream))
+            var _ = context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
+            var _ = context.writeAndFlush(new DefaultHttp2DataFrame(request.sent(), last).stream(stream))
                     .addListener(done -> written.complete(true));
         }
 
@@ -149,7 +149,7 @@ final class RawCall {
                 case Http2DataFrame data
                 when data.initialFlowControlledBytes() > 0 -> {
                     responded(data.content().readableBytes());
-                    var unused = context.writeAndFlush(
+                    var _ = context.writeAndFlush(
                             new DefaultHttp2WindowUpdateFrame(data.initialFlowControlledBytes()).stream(data.stream()));
                 }
                 case Http2HeadersFrame trailers
@@ -189,8 +189,8 @@ final class RawCall {
                     : "POST /v3/" + method.paths().get(0);
             String head = line + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: " + request.token
                     + "\r\nContent-Length: " + request.body.readableBytes() + "\r\n\r\n";
-            var unused = context.write(Unpooled.copiedBuffer(head, StandardCharsets.UTF_8));
-            unused = context.writeAndFlush(request.sent()).addListener(done -> written.complete(true));
+            var _ = context.write(Unpooled.copiedBuffer(head, StandardCharsets.UTF_8));
+            var _ = context.writeAndFlush(request.sent()).addListener(done -> written.complete(true));
         }
 
         @Override

@@ -76,7 +76,7 @@ final class SoakLoad implements AutoCloseable {
                 System.err.println(name + ": " + failure);
             }
         };
-        var unused = threads.scheduleWithFixedDelay(once, 0, millis, TimeUnit.MILLISECONDS);
+        var _ = threads.scheduleWithFixedDelay(once, 0, millis, TimeUnit.MILLISECONDS);
     }
 
     private void puts(String prefix, int keys, int bytes, int count) {
@@ -167,7 +167,7 @@ final class SoakLoad implements AutoCloseable {
     public void close() {
         threads.shutdown();
         try (cache) {
-            var unused = threads.awaitTermination(WAIT.toSeconds(), TimeUnit.SECONDS);
+            var _ = threads.awaitTermination(WAIT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -112,7 +112,7 @@ public final class AuthService implements Service {
         if (!attempt.isDone() && budgets.isRequestMemoryScarce()) {
             throw new RpcException(Errors.TOO_MANY_REQUESTS);
         }
-        var unused = attempt.handle((secret, overload) -> Optional.ofNullable(secret))
+        var _ = attempt.handle((secret, overload) -> Optional.ofNullable(secret))
                 .thenAccept(call.then(result -> {
                     byte[] secret = result.orElseThrow(() -> new RpcException(Errors.TOO_MANY_REQUESTS));
                     respond(call, sessions.issue(user, secret), noQuorum);

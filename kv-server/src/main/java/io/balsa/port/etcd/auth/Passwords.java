@@ -122,7 +122,7 @@ public final class Passwords {
         CompletableFuture<byte[]> secret =
                 delayed.containsKey(client) || isLimited(client) ? delay(client, guess) : check(client, guess);
         waiting.incrementAndGet();
-        var unused = secret.whenComplete((result, failure) -> waiting.decrementAndGet());
+        var _ = secret.whenComplete((result, failure) -> waiting.decrementAndGet());
         return secret;
     }
 
@@ -168,7 +168,7 @@ public final class Passwords {
         while (!guesses.isEmpty() && !isLimited(client)) {
             Guess guess = guesses.keySet().iterator().next();
             CompletableFuture<byte[]> result = Objects.requireNonNull(guesses.remove(guess));
-            var unused = check(client, guess).thenApply(result::complete).exceptionally(result::completeExceptionally);
+            var _ = check(client, guess).thenApply(result::complete).exceptionally(result::completeExceptionally);
         }
         if (guesses.isEmpty()) {
             delayed.remove(client);

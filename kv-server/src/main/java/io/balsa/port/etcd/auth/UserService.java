@@ -116,7 +116,7 @@ public final class UserService implements Service {
             CompletableFuture<Password> hashed = passwords.create(call.address(), text, current);
             // A full queue takes minutes. An abandoned change would delay the others, and could undo a newer one.
             call.onClose(() -> hashed.cancel(false));
-            var unused = hashed.handle((password, cancelled) -> Optional.ofNullable(password))
+            var _ = hashed.handle((password, cancelled) -> Optional.ofNullable(password))
                     .thenAccept(call.then(password -> password.ifPresent(next)));
         }
     }

@@ -104,7 +104,7 @@ public final class KvService implements Service {
                     written -> call.reply(TxnResponses.put(node.header(written.revision()), written.previous())));
         } else {
             write(request, call, txnOf(update), Outcome.Transacted.class, done -> {
-                TxnResult.Updated updated = (TxnResult.Updated) done.results().get(0);
+                TxnResult.Updated updated = (TxnResult.Updated) done.results().getFirst();
                 call.reply(TxnResponses.put(node.header(done.revision()), updated.previous()));
             });
         }
@@ -115,7 +115,7 @@ public final class KvService implements Service {
         call.auditTarget(request.getKey()::toStringUtf8);
         if (delete.returnPrevious() || delete.range().singleKey() != null) {
             write(request, call, txnOf(delete), Outcome.Transacted.class, done -> {
-                TxnResult.Range deleted = (TxnResult.Range) done.results().get(0);
+                TxnResult.Range deleted = (TxnResult.Range) done.results().getFirst();
                 call.reply(TxnResponses.delete(node.header(done.revision()), deleted.count(), deleted.items()));
             });
         } else {

@@ -75,6 +75,6 @@ final class Queues {
     /** Returns the key that the operation at {@code index} has read, if any. */
     static @Nullable KeyValue found(Outcome.Transacted outcome, int index) {
         List<KeyValue> items = ((TxnResult.Range) outcome.results().get(index)).items();
-        return items.isEmpty() ? null : items.get(0);
+        return items.isEmpty() ? null : items.getFirst();
     }
 }

@@ -62,7 +62,7 @@ final class Waits {
         if (result instanceof WriteResult.Applied applied && applied.outcome() instanceof Outcome.Transacted outcome) {
             for (TxnResult read : outcome.results()) {
                 if (read instanceof TxnResult.Range range && !range.items().isEmpty()) {
-                    bytes += range.items().get(0).value().remaining();
+                    bytes += range.items().getFirst().value().remaining();
                 }
             }
         }

@@ -245,7 +245,7 @@ public final class Methods {
     /** Returns a method of the only service in {@code file}. {@code MethodsTest} checks the type arguments. */
     private static <Q extends Message, R extends Message> Method<Q, R> rpc(
             FileDescriptor file, String name, Method.Effect effect, String... paths) {
-        MethodDescriptor rpc = file.getServices().get(0).findMethodByName(name);
+        MethodDescriptor rpc = file.getServices().getFirst().findMethodByName(name);
         Method.Kind kind = rpc.isClientStreaming() ? BIDIRECTIONAL : rpc.isServerStreaming() ? SERVER_STREAM : UNARY;
         @SuppressWarnings("unchecked")
         Method<Q, R> method = new Method<>(

@@ -93,13 +93,13 @@ final class CallDispatcher {
         ClientBudget budget =
                 stopping || isRemoved() ? null : environment.budgets().admit(channel.remoteAddress());
         if (budget == null) {
-            var unused = channel.close();
+            var _ = channel.close();
             return;
         }
         listening.admitted(channel);
         ClientConnection connection = new ClientConnection(this, channel, budget);
         connections.add(connection);
-        var unused = channel.closeFuture().addListener(closed -> {
+        var _ = channel.closeFuture().addListener(closed -> {
             connections.remove(connection);
             connection.closed();
         });

@@ -159,7 +159,7 @@ final class ClientConnection {
 
     /** Runs {@code task} when everything that the HTTP codec has written so far is sent or discarded. */
     void afterPendingWrites(Runnable task) {
-        var unused = belowHttp.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> task.run());
+        var _ = belowHttp.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> task.run());
     }
 
     void sweep(long nowMillis, boolean leaderless) {
@@ -195,7 +195,7 @@ final class ClientConnection {
     void abort() {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         if (first != null) {
-            var unused = first.close();
+            var _ = first.close();
         }
     }
 

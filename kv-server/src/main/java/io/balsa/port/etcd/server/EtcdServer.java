@@ -77,7 +77,7 @@ public final class EtcdServer {
 
     /** Closes the port and all connections without waiting for calls, as a crash would. */
     public void abort() {
-        var unused = onEachLoop(listener -> {
+        var _ = onEachLoop(listener -> {
             listener.dispatcher().abort();
             return listener.server().close();
         });
@@ -87,7 +87,7 @@ public final class EtcdServer {
         List<Future<Void>> results = new ArrayList<>();
         for (Listener listener : listeners) {
             Promise<Void> done = Promise.promise();
-            listener.context().runOnContext(nothing -> task.apply(listener).onComplete(done));
+            listener.context().runOnContext(_ -> task.apply(listener).onComplete(done));
             results.add(done.future());
         }
         return Future.join(results).mapEmpty();

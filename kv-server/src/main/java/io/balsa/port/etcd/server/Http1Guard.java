@@ -43,6 +43,6 @@ final class Http1Guard extends ChannelDuplexHandler {
                 written = promise.unvoid().addListener(ChannelFutureListener.CLOSE);
             }
         }
-        var unused = context.write(message, written);
+        var _ = context.write(message, written);
     }
 }

@@ -183,7 +183,7 @@ final class ResponseWriter {
         add(size, size + OVERHEAD_BYTES);
         writes++;
         (last ? wire.finish(buffer) : response.write(buffer))
-                .onComplete((nothing, failure) -> sent(size, size + OVERHEAD_BYTES));
+                .onComplete((_, failure) -> sent(size, size + OVERHEAD_BYTES));
     }
 
     /** Writes encoded bytes, even if that exceeds the memory budget, and releases the buffer. */
@@ -217,7 +217,7 @@ final class ResponseWriter {
             ending = null;
             add(0, OVERHEAD_BYTES);
             writes++;
-            end.get().onComplete((nothing, failure) -> sent(0, OVERHEAD_BYTES));
+            end.get().onComplete((_, failure) -> sent(0, OVERHEAD_BYTES));
         }
     }
 
@@ -230,14 +230,14 @@ final class ResponseWriter {
             writingBytes -= size;
             if (!queue.isEmpty()) {
                 // Continue later: outside Netty's write loop, and after the event loop has served its other sockets.
-                var unused = connection.dispatcher.loop.schedule(this::drain, 0, TimeUnit.MILLISECONDS);
+                var _ = connection.dispatcher.loop.schedule(this::drain, 0, TimeUnit.MILLISECONDS);
             }
             sent(size, chargedBytes);
         };
         // If the stream is reset, the write fails immediately, but the socket's queue may still hold part of the slice.
         // So after a failure, release the slice only when the connection's pending writes have finished.
         response.write(VertxInternals.buffer(slice))
-                .onSuccess(nothing -> release.run())
+                .onSuccess(_ -> release.run())
                 .onFailure(failure -> connection.afterPendingWrites(release));
     }
 

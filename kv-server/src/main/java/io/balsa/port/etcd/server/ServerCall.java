@@ -104,12 +104,12 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
     void start(@Nullable RpcError refusal) {
         connection.add(this);
         request.handler(chunk -> guarded(() -> reader.received(chunk)))
-                .endHandler(nothing -> {
+                .endHandler(_ -> {
                     guarded(reader::ended);
                     unregisterIfDone();
                 })
                 .exceptionHandler(failure -> disconnected());
-        request.response().closeHandler(nothing -> disconnected());
+        request.response().closeHandler(_ -> disconnected());
         CallLimit calls = connection.dispatcher.calls;
         slots = CallLimit.slots(VertxHttp.headerBytes(request));
         rejected = refusal != null || !calls.tryEnter(slots, method.kind().isLongLived());
@@ -179,7 +179,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     @Override
     public void after(long millis, Runnable task) {
-        var unused = connection.dispatcher.loop.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
+        var _ = connection.dispatcher.loop.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -254,7 +254,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     @Override
     public void extendSession() {
-        Credential unused = presentToken();
+        var _ = presentToken();
     }
 
     private boolean renewsLeases() {
@@ -273,7 +273,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
 
     @Override
     public long timeoutMillis() {
-        return Math.min(REQUEST_MILLIS_MAX, Math.max(0, remainingMillis())) + DEADLINE_SLACK_MILLIS;
+        return Math.clamp(remainingMillis(), 0, REQUEST_MILLIS_MAX) + DEADLINE_SLACK_MILLIS;
     }
 
     @Override

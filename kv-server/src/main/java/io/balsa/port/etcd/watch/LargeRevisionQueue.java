@@ -56,7 +56,7 @@ final class LargeRevisionQueue {
 
     void countEncoded(int bytes) {
         if (bytesInPass == 0) {
-            var unused = loop.schedule(this::beginPass, 0, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::beginPass, 0, TimeUnit.MILLISECONDS);
         }
         bytesInPass += bytes;
     }
@@ -79,7 +79,7 @@ final class LargeRevisionQueue {
         collecting = null;
         if (!waiting.isEmpty()) {
             // Scheduled, so that the event loop serves its sockets first.
-            var unused = loop.schedule(this::advance, 0, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::advance, 0, TimeUnit.MILLISECONDS);
         }
     }
 

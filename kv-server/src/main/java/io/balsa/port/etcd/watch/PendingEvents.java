@@ -56,7 +56,7 @@ final class PendingEvents {
     }
 
     private EncodedList<WatchResponse> last() {
-        return fragments.get(fragments.size() - 1);
+        return fragments.getLast();
     }
 
     void endRevision() {
@@ -70,7 +70,7 @@ final class PendingEvents {
             return;
         }
         while (fragments.size() > (completeBytes == 0 ? 0 : 1)) {
-            fragments.remove(fragments.size() - 1).discard();
+            fragments.removeLast().discard();
         }
         if (!fragments.isEmpty()) {
             last().truncate((int) completeBytes);

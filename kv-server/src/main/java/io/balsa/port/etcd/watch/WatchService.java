@@ -32,7 +32,7 @@ public final class WatchService implements Service {
     @Override
     public void register(Handlers handlers) {
         LargeRevisionQueue queue = new LargeRevisionQueue(budgets.memory(), handlers.loop());
-        var unused = handlers.loop()
+        var _ = handlers.loop()
                 .scheduleWithFixedDelay(
                         () -> tick(queue), WatchLoop.TICK_MILLIS, WatchLoop.TICK_MILLIS, TimeUnit.MILLISECONDS);
         handlers.stream(Methods.WATCH, call -> {

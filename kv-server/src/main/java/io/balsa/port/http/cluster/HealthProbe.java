@@ -47,7 +47,7 @@ public final class HealthProbe {
         Round round = latest == null || latest.ended.isDone() ? new Round() : latest;
         latest = round;
         exchange.delegate();
-        var unused = round.ended.thenRun(() -> exchange.resume(() -> {
+        var _ = round.ended.thenRun(() -> exchange.resume(() -> {
             NodeStatus status = node.status();
             next.accept(status, HealthCheck.of(round.observations(status), Instant.now()));
         }));

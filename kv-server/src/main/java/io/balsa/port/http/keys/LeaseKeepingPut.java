@@ -52,7 +52,7 @@ final class LeaseKeepingPut {
         if (key == null || !done.succeeded()) {
             return new Outcome.PreconditionFailed(done.revision(), key == null ? 0 : key.modRevision());
         }
-        KeyValue previous = ((TxnResult.Updated) done.results().get(0)).previous();
+        KeyValue previous = ((TxnResult.Updated) done.results().getFirst()).previous();
         return new Outcome.Written(key.modRevision(), key.version(), key.createRevision(), previous);
     }
 
@@ -63,8 +63,7 @@ final class LeaseKeepingPut {
     }
 
     private static @Nullable KeyValue metadata(Outcome.Transacted done) {
-        List<KeyValue> found =
-                ((TxnResult.Range) done.results().get(done.results().size() - 1)).items();
-        return found.isEmpty() ? null : found.get(0);
+        List<KeyValue> found = ((TxnResult.Range) done.results().getLast()).items();
+        return found.isEmpty() ? null : found.getFirst();
     }
 }

@@ -76,7 +76,7 @@ public final class RenewalBatcher {
             long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
             timer.after(INTERVAL_MILLIS - Math.floorMod(now, INTERVAL_MILLIS), this::flush);
         }
-        return pending.computeIfAbsent(sender, unused -> new Group(sender, target));
+        return pending.computeIfAbsent(sender, _ -> new Group(sender, target));
     }
 
     private void flush() {
@@ -104,7 +104,7 @@ public final class RenewalBatcher {
             for (int from = 0; from < renewals.size(); from += size) {
                 List<Delayed> part = renewals.subList(from, Math.min(from + size, renewals.size()));
                 if (part.size() == 1) {
-                    node.write(part.get(0).request, part.get(0).reply);
+                    node.write(part.getFirst().request, part.getFirst().reply);
                 } else {
                     submitCombined(part);
                 }

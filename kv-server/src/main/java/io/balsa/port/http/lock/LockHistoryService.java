@@ -77,14 +77,14 @@ public final class LockHistoryService implements Service {
     }
 
     private static boolean isRecorded(Holder holder, LockHistory.View view) {
-        return !view.holds().isEmpty() && view.holds().get(0).fence() >= holder.fence();
+        return !view.holds().isEmpty() && view.holds().getFirst().fence() >= holder.fence();
     }
 
     private void sendUnrecorded(Exchange exchange, Holder holder, ReadResult leases) {
         LockHistory.View view = history.of(holder.name(), holder.fence()); // The hold may have ended meanwhile.
         List<Hold> holds = new ArrayList<>(view.holds());
         if (!isRecorded(holder, view)) {
-            holds.add(0, Hold.started(holder.fence(), holder.value(), ownerOf(holder.fence(), leases), Hold.UNKNOWN));
+            holds.addFirst(Hold.started(holder.fence(), holder.value(), ownerOf(holder.fence(), leases), Hold.UNKNOWN));
         }
         send(exchange, holder.name(), new LockHistory.View(holds, view.completeSinceMillis()), holder);
     }

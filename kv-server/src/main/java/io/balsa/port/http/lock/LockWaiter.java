@@ -116,7 +116,7 @@ final class LockWaiter {
         }
         ReadResult.Served served = (ReadResult.Served) result;
         if (served.result() instanceof QueryResult.Denied denied) {
-            removeEntry(ignored -> {});
+            removeEntry(_ -> {});
             responses.denied(exchange, denied.authenticated());
             return;
         }
@@ -128,7 +128,7 @@ final class LockWaiter {
         } else if (found.holds()) {
             holds.accept(found);
         } else if (found.waits()) {
-            removeEntry(ignored -> {});
+            removeEntry(_ -> {});
             Problem held = Problems.lockHeld(name, found.holder());
             exchange.response().send(lifetime == EntryLifetime.REQUEST ? held : held.with("lease", lease));
         } else {

@@ -170,7 +170,7 @@ final class Connection {
         if (current != null && current.waitsForEvents()) {
             ChannelHandlerContext own = channel.pipeline().context(filter);
             if (own != null) {
-                var unused = own.flush().close(); // Vert.x may not have flushed the previous response yet.
+                var _ = own.flush().close(); // Vert.x may not have flushed the previous response yet.
             }
         } else if (closing || (pipelined == 0 && (current == null || filter.isInBody()))) {
             close();
@@ -226,7 +226,7 @@ final class Connection {
             close();
         } else if (isLast) {
             // Closing a socket with unread input resets it, and the client could lose the response.
-            var unused = channel.eventLoop().schedule(this::close, StallTimeouts.LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = channel.eventLoop().schedule(this::close, StallTimeouts.LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }
         closeIfDeserted();
     }
@@ -325,14 +325,14 @@ final class Connection {
 
     /** Closes the connection when all that has been written is sent. */
     void close() {
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     /** Closes the connection immediately, bypassing Vert.x's handler, which would wait for unsent data. */
     void abort() {
         ChannelHandlerContext own = channel.pipeline().context(filter);
         if (own != null) { // Null once the channel has closed.
-            var unused = own.close();
+            var _ = own.close();
         }
     }
 }

@@ -72,7 +72,7 @@ final class Dispatcher {
         Runnable close = () -> {
             ChannelHandlerContext first = channel.pipeline().firstContext();
             if (first != null) {
-                var unused = first.close(); // Bypasses the handlers that would wait for unsent data.
+                var _ = first.close(); // Bypasses the handlers that would wait for unsent data.
             }
         };
         ClientBudget budget = stopping ? null : server.budgets().admitOrReserve(channel.remoteAddress(), close);
@@ -122,7 +122,7 @@ final class Dispatcher {
      */
     Future<Void> shutDown(long secondsMax) {
         Promise<Void> empty = Promise.promise();
-        context.runOnContext(nothing -> {
+        context.runOnContext(_ -> {
             stopping = true;
             whenEmpty = empty;
             connections.values().forEach(Connection::shutDown);
@@ -134,7 +134,7 @@ final class Dispatcher {
 
     /** Closes all connections without responding. Thread-safe. */
     void abort() {
-        context.runOnContext(nothing -> {
+        context.runOnContext(_ -> {
             stopping = true;
             connections.values().forEach(Connection::abort);
         });

@@ -81,17 +81,17 @@ public final class HttpServer {
         Routes routes = new Routes(config, metrics, new Routes.Loop() {
             @Override
             public void execute(Runnable task) {
-                context.runOnContext(nothing -> task.run());
+                context.runOnContext(_ -> task.run());
             }
 
             @Override
             public void every(long millis, Runnable task) {
-                context.runOnContext(nothing -> context.owner().setPeriodic(millis, timer -> task.run()));
+                context.runOnContext(_ -> context.owner().setPeriodic(millis, timer -> task.run()));
             }
 
             @Override
             public void after(long millis, Runnable task) {
-                context.runOnContext(nothing -> context.owner().setTimer(millis, timer -> task.run()));
+                context.runOnContext(_ -> context.owner().setTimer(millis, timer -> task.run()));
             }
         });
         service.register(routes);
@@ -188,7 +188,7 @@ public final class HttpServer {
 
     /** Closes all connections without responding to the requests in flight. Does not block; {@link #stop} must follow. */
     public void abort() {
-        var unused = listening.close();
+        var _ = listening.close();
         listeners.forEach(listener -> listener.dispatcher().abort());
     }
 
@@ -213,7 +213,7 @@ public final class HttpServer {
     private void scheduleSweep(Vertx vertx, Dispatcher dispatcher) {
         PortLimits limits = config.limits();
         long shortest = Math.min(limits.headMillisMax(), Math.min(limits.bodyMillisMax(), limits.idleMillisMax()));
-        long period = Math.max(10, Math.min(SWEEP_MILLIS_MAX, shortest / 4));
+        long period = Math.clamp(shortest / 4, 10, SWEEP_MILLIS_MAX);
         vertx.setPeriodic(period, timer -> dispatcher.sweep());
     }
 

@@ -79,7 +79,7 @@ final class PacedWrites extends ChannelDuplexHandler {
     public void flush(ChannelHandlerContext context) {
         context.flush();
         if (hasBacklog() && !context.channel().isWritable() && memory.isExhausted()) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 
@@ -103,10 +103,10 @@ final class PacedWrites extends ChannelDuplexHandler {
             ByteBuf first = queue.getFirst().bytes();
             queuedBytes -= Math.min(first.readableBytes(), SLICE_BYTES);
             if (first.readableBytes() > SLICE_BYTES) {
-                var unused = context.write(first.readRetainedSlice(SLICE_BYTES), context.voidPromise());
+                var _ = context.write(first.readRetainedSlice(SLICE_BYTES), context.voidPromise());
             } else {
                 count(-queue.getFirst().countedBytes());
-                var unused = context.write(first, queue.removeFirst().promise());
+                var _ = context.write(first, queue.removeFirst().promise());
             }
         }
         draining = false;

@@ -105,7 +105,7 @@ public final class Parameters {
 
     public byte @Nullable [] bytes(Parameter parameter) {
         List<byte[]> given = all(parameter);
-        return given.isEmpty() ? null : given.get(given.size() - 1);
+        return given.isEmpty() ? null : given.getLast();
     }
 
     /** Returns the value as text, truncated to 64 bytes, or null if the parameter is absent. */

@@ -24,7 +24,7 @@ final class ReplyQueue {
             exchange.nextReply = before;
         } while (!newest.compareAndSet(before, exchange));
         if (before == null) {
-            context.runOnContext(nothing -> drain());
+            context.runOnContext(_ -> drain());
         }
     }
 

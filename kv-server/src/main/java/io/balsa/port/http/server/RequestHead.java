@@ -70,7 +70,7 @@ public final class RequestHead {
         if (hosts.size() > 1 || (hosts.isEmpty() && !isHttp10)) {
             throw bad("a request must have exactly one Host header, not " + hosts.size());
         }
-        String host = hosts.isEmpty() ? "" : hosts.get(0);
+        String host = hosts.isEmpty() ? "" : hosts.getFirst();
         for (int i = 0; i < host.length(); i++) {
             char c = host.charAt(i);
             if (c <= ' ' || c == '/' || c == '?' || c == '#' || c == '@' || c == '\\') {
@@ -241,7 +241,7 @@ public final class RequestHead {
 
     private @Nullable String last(CharSequence name) {
         List<String> values = all(name);
-        return values.isEmpty() ? null : values.get(values.size() - 1);
+        return values.isEmpty() ? null : values.getLast();
     }
 
     private @Nullable String joined(CharSequence name) {

@@ -109,7 +109,7 @@ public final class ResponseStream {
             proceed();
         });
         connection.write(Unpooled.EMPTY_BUFFER, response::write); // writeHead would use chunks for HTTP/1.0 too.
-        exchange.dispatcher.context.runOnContext(nothing -> begin());
+        exchange.dispatcher.context.runOnContext(_ -> begin());
         connection.closeIfDeserted();
     }
 

@@ -147,9 +147,9 @@ public final class TxnParser {
             throw fields.invalid("a condition requires one of: " + String.join(", ", COMPARISONS));
         }
         if (given.size() > 1) {
-            throw fields.invalid("'" + given.get(0) + "' and '" + given.get(1) + "' must be separate conditions");
+            throw fields.invalid("'" + given.getFirst() + "' and '" + given.get(1) + "' must be separate conditions");
         }
-        String name = given.get(0);
+        String name = given.getFirst();
         TxnCondition.Relation relation = relation(fields);
         if (name.equals("count")) {
             return new TxnCondition.CompareCount(

@@ -48,7 +48,7 @@ final class HeadFuzzTest implements FuzzTest {
     public void check(byte[] input) {
         assertThat(read(input, 1 + input.length / 7)).isEqualTo(read(input, input.length + 1));
         String text = new String(input, StandardCharsets.ISO_8859_1);
-        var unused = Accept.prefersBytes(text.repeat(Limits.HEADER_BYTES_MAX / Math.max(1, text.length())));
+        var _ = Accept.prefersBytes(text.repeat(Limits.HEADER_BYTES_MAX / Math.max(1, text.length())));
     }
 
     /** All requests, in words, up to the first that is no HTTP. */

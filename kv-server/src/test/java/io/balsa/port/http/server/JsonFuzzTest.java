@@ -29,7 +29,7 @@ final class JsonFuzzTest implements FuzzTest {
         assertThat(read(json.between("", "")).text("text")).isEqualTo(new String(input, StandardCharsets.UTF_8));
         try {
             JsonBody body = read(ByteBuffer.wrap(input));
-            var unused = body.flag("flag", false);
+            var _ = body.flag("flag", false);
             String text = body.requiredText("text");
             if (StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
                 json.clear().beginObject();

@@ -43,7 +43,7 @@ final class HeaderFuzzTest implements FuzzTest {
                 assertThat(Conditions.has(text + " , W/" + EntityTags.ofBytes(revision), EntityTags.ofBytes(revision)))
                         .isTrue();
             }
-            var unused = Conditions.membershipRevision(text, 57);
+            var _ = Conditions.membershipRevision(text, 57);
         });
         String quoted = '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
         assertThat(StructuredString.read(quoted)).isEqualTo(text);

@@ -87,7 +87,7 @@ final class StoredResultsTest {
                 false,
                 new WriteSessions(new ServerFeatures(() -> 0)));
         Endpoint server = Endpoint.parse("http://server:1");
-        var unused = fate.begin(server);
+        var _ = fate.begin(server);
         var unusedToo = fate.onFailure(new TransportException("closed", true, null));
         String document =
                 "{\"status\":%d,\"code\":\"%s\",\"outcome\":\"not_applied\"}".formatted(code.status(), code.text());

@@ -138,7 +138,7 @@ public final class ConfigImport implements AutoCloseable {
                     .toList();
             if (missing.stream().allMatch(Optional::isPresent)) {
                 String message = "Cannot import '" + slot.location() + "': "
-                        + missing.get(missing.size() - 1).orElseThrow();
+                        + missing.getLast().orElseThrow();
                 throw new ConfigDataLocationNotFoundException(slot.location(), message, null);
             }
         }

@@ -56,7 +56,7 @@ final class FileParser {
         for (EnumerablePropertySource<?> document : load(key, format, new StoredFile(key, format, content))) {
             if (isActive(key, document)) {
                 rejectLocalOnly(key, document);
-                active.add(0, document);
+                active.addFirst(document);
             }
         }
         return active;

@@ -72,7 +72,7 @@ final class FileWatch implements WatchListener {
     /** Waits for complete files or a denial. */
     void await(Duration deadline) {
         try {
-            boolean unused = responded.await(NANOSECONDS.convert(deadline), NANOSECONDS);
+            var _ = responded.await(NANOSECONDS.convert(deadline), NANOSECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while importing the configuration", interrupted);
@@ -82,7 +82,7 @@ final class FileWatch implements WatchListener {
     private void open() {
         if (!isClosed) {
             reset(0);
-            var unused = client.watchAsync(selection.watched().initial(), this);
+            var _ = client.watchAsync(selection.watched().initial(), this);
         }
     }
 
@@ -120,7 +120,7 @@ final class FileWatch implements WatchListener {
                 change.now().ifPresentOrElse(marker -> markers.put(key, printable(marker)), () -> markers.remove(key));
             } else if (key != null && selection.files.contains(key)) {
                 isRelevant = true;
-                if (files.compute(key, (unused, old) -> change.now().orElse(null)) == null) {
+                if (files.compute(key, (_, old) -> change.now().orElse(null)) == null) {
                     deleted.add(key);
                 }
             }
@@ -166,6 +166,6 @@ final class FileWatch implements WatchListener {
         outage = String.valueOf(reason.getMessage());
         responded.countDown();
         disconnected(outage);
-        var unused = timer.schedule(this::open, DENIED_RETRY_SECONDS, SECONDS);
+        var _ = timer.schedule(this::open, DENIED_RETRY_SECONDS, SECONDS);
     }
 }

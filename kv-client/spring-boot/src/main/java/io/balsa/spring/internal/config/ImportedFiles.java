@@ -39,7 +39,7 @@ final class ImportedFiles {
         List<String> profiles = new ArrayList<>();
         String[] active = environment.getActiveProfiles();
         for (String profile : active.length > 0 ? active : environment.getDefaultProfiles()) {
-            profiles.add(0, "-" + profile);
+            profiles.addFirst("-" + profile);
         }
         for (Slot slot : slots) {
             List<Location.File> files = new ArrayList<>();
@@ -53,7 +53,7 @@ final class ImportedFiles {
                         files.removeIf(higher -> higher.key().equals(file.key()));
                         files.add(file);
                     }
-                    List<Location.File> known = filesByLocation.computeIfAbsent(location, unused -> new ArrayList<>());
+                    List<Location.File> known = filesByLocation.computeIfAbsent(location, _ -> new ArrayList<>());
                     known.addAll(ofLocation);
                 }
             }
@@ -70,7 +70,7 @@ final class ImportedFiles {
     Optional<String> missing(Slot slot, Version version) {
         List<Location> locations = slot.locations(extensions);
         for (Location location : locations) {
-            String key = location.isFile() ? location.files("").get(0).key() : null;
+            String key = location.isFile() ? location.files("").getFirst().key() : null;
             if (key != null && !location.isOptional() && !version.files().contains(key)) {
                 return Optional.of("there is no key " + key);
             }
@@ -102,7 +102,8 @@ final class ImportedFiles {
             boolean isAccountedFor = hasAny(location, existing) || hasAny(location, snapshot.deleted());
             if (hasAny(location, previous.files()) && !isAccountedFor) {
                 throw new UnusableConfigException(
-                        location.stems().get(0) + "*", "is missing, as in a new, empty cluster; push the files again");
+                        location.stems().getFirst() + "*",
+                        "is missing, as in a new, empty cluster; push the files again");
             }
         }
         Map<Slot, List<EnumerablePropertySource<?>>> documents = new LinkedHashMap<>();

@@ -31,7 +31,7 @@ record Layers(Map<String, Object> effective, Map<String, Object> overridden) {
                 Object value = document.getProperty(name);
                 if (value != null && !CONDITIONS.isAncestorOf(root)) {
                     boolean isFirst =
-                            owners.computeIfAbsent(root, unused -> document).equals(document);
+                            owners.computeIfAbsent(root, _ -> document).equals(document);
                     (isFirst ? layers.effective : layers.overridden)
                             .putIfAbsent(name, OriginTrackedValue.of(value, OriginLookup.getOrigin(document, name)));
                 }

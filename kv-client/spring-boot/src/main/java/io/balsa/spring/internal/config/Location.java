@@ -50,7 +50,7 @@ record Location(List<String> stems, List<Format> formats, boolean isFile, boolea
         }
         String directory = StringUtils.trimTrailingCharacter(path, '/') + "/";
         List<String> stems = new ArrayList<>();
-        names.stream().distinct().forEach(name -> stems.add(0, directory + name));
+        names.stream().distinct().forEach(name -> stems.addFirst(directory + name));
         Stream<Format> formats = extensions.stream().map(extension -> new Format("." + extension, extension));
         return new Location(stems, formats.toList(), false, location.isOptional());
     }

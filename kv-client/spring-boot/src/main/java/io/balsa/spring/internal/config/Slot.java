@@ -47,7 +47,7 @@ record Slot(ConfigDataLocation location, List<String> names, boolean isProfileSp
     List<Location> locations(List<String> extensions) {
         List<Location> locations = new ArrayList<>();
         for (ConfigDataLocation part : location.split()) {
-            locations.add(0, Location.of(part, names, extensions));
+            locations.addFirst(Location.of(part, names, extensions));
         }
         return locations;
     }

@@ -32,11 +32,11 @@ record Version(
         Version version = new Version(revision, files, new LinkedHashMap<>(), new HashMap<>());
         documents.forEach((slot, ofSlot) -> {
             Layers layers = Layers.of(ofSlot);
-            version.add(slot.sourceNames().get(0), layers.effective());
+            version.add(slot.sourceNames().getFirst(), layers.effective());
             version.add(slot.sourceNames().get(1), layers.overridden());
             for (EnumerablePropertySource<?> document : ofSlot) {
                 for (String name : document.getPropertyNames()) {
-                    var values = version.definitions.computeIfAbsent(name, unused -> new HashMap<>());
+                    var values = version.definitions.computeIfAbsent(name, _ -> new HashMap<>());
                     values.put(document.getName(), String.valueOf(document.getProperty(name)));
                 }
             }

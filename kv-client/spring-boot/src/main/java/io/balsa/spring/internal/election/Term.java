@@ -214,7 +214,7 @@ public final class Term {
                 INNERMOST.set(outer);
             }
             if (interrupted) {
-                boolean unused = Thread.interrupted();
+                var _ = Thread.interrupted();
                 for (Run run = outer; run != null; run = run.outer) {
                     if (run.interrupted) {
                         Thread.currentThread().interrupt();

@@ -50,7 +50,7 @@ public final class BalsaHealth {
         checkJobs(details);
         try {
             // The client may default to stale reads, which succeed without a majority.
-            var unused = client.get(KEY, CallOption.consistency(Consistency.LINEARIZABLE));
+            var _ = client.get(KEY, CallOption.consistency(Consistency.LINEARIZABLE));
         } catch (ForbiddenException answered) {
             // Healthy: a permission denial also requires a majority and valid credentials.
         }

@@ -57,7 +57,7 @@ final class Handoff implements SchedulingAwareRunnable {
 
     private boolean submit(TaskScheduler scheduler) {
         try {
-            var unused = scheduler.schedule(this, Instant.EPOCH);
+            var _ = scheduler.schedule(this, Instant.EPOCH);
             return true;
         } catch (RejectedExecutionException shutDown) {
             return false;

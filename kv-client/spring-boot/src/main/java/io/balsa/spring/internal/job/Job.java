@@ -113,7 +113,7 @@ public final class Job {
 
     /** Returns the permit to use a schedule's record. It makes a refreshed bean wait for its predecessor's last run. */
     Semaphore recordPermit(int number) {
-        return recordPermits.computeIfAbsent(number, unused -> new Semaphore(1));
+        return recordPermits.computeIfAbsent(number, _ -> new Semaphore(1));
     }
 
     /** Returns the lowest unused number, from 1. A method can have several schedules, and each has its own record. */

@@ -61,7 +61,7 @@ public final class JobMonitor implements AutoCloseable {
                         report(job, elections.isActive() ? blockage(job).orElse(null) : null);
                     }
                 }
-                boolean unused = closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
             } catch (Throwable failure) {
                 log(failure);
                 Candidate.pauseForMemory();

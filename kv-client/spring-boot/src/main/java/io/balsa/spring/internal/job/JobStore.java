@@ -108,7 +108,7 @@ final class JobStore {
         if (!isReadDue()) {
             return;
         }
-        var unused = registry.elections().client().getAsync(key).whenComplete((stored, failure) -> {
+        var _ = registry.elections().client().getAsync(key).whenComplete((stored, failure) -> {
             if (failure == null) {
                 job.observe(stored.map(this::parse).orElse(empty));
             } else if ((failure instanceof CompletionException ? failure.getCause() : failure)
@@ -158,7 +158,7 @@ final class JobStore {
         record = record.finish(outcome, clock.instant(), job.lastSuccess());
         unsaved = true;
         // Also after the term has ended: a leader that shuts down still holds the lock.
-        boolean unused = write(record, held); // synchronize retries.
+        var _ = write(record, held); // synchronize retries.
     }
 
     private boolean write(JobRecord next, Held held) {
@@ -176,7 +176,7 @@ final class JobStore {
                     unsaved = false;
                     return true;
                 }
-                if (adopt(result.get(0), held)) {
+                if (adopt(result.getFirst(), held)) {
                     return false;
                 }
             }

@@ -63,7 +63,7 @@ final class JobTimer {
         this.schedule = schedule;
         this.cronZone = cronZone;
         this.task = task;
-        var unused = handle.whenComplete((result, cancelled) -> {
+        var _ = handle.whenComplete((result, cancelled) -> {
             job.removeSchedule(number);
             wakeUps.release();
         });
@@ -106,7 +106,7 @@ final class JobTimer {
      */
     private Clock startScheduler(TaskScheduler scheduler) {
         CompletableFuture<Clock> clock = new CompletableFuture<>();
-        var unused = scheduler.schedule(
+        var _ = scheduler.schedule(
                 new Handoff(task, () -> {}), context -> clock.complete(context.getClock()) ? Instant.EPOCH : null);
         return clock.getNow(Clock.system(ZoneId.systemDefault()));
     }
@@ -247,7 +247,7 @@ final class JobTimer {
 
         private void pause(Duration time) {
             try {
-                boolean unused = wakeUps.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS);
+                var _ = wakeUps.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException ignored) {
                 // A method that ran on this thread has left the interrupt flag set.
             }

@@ -333,7 +333,7 @@ class JobsIT {
                     .orElseThrow()
                     .queue()
                     .isEmpty());
-            var unused = cluster.client().endLease(fence); // The leader notices this only at its next renewal.
+            var _ = cluster.client().endLease(fence); // The leader notices this only at its next renewal.
             clock.set("02T00:00");
             Job counters = instance.context
                     .getBean(LeaderOnlyPostProcessor.class)

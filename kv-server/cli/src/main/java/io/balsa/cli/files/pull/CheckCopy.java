@@ -139,7 +139,7 @@ final class CheckCopy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try {
-            var unused = PrivateFiles.deleteTree(files, path -> true);
+            var _ = PrivateFiles.deleteTree(files, path -> true);
         } catch (IOException foreign) {
             // The check has left files of another user. That must not block a change.
         }

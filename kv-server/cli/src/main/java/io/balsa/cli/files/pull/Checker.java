@@ -83,7 +83,7 @@ final class Checker {
                 .toList();
         if (!names.isEmpty() && !names.equals(warnedOf)) {
             warnedOf = names;
-            reporter.print("warning: '" + Values.escaped(names.get(0)) + "'"
+            reporter.print("warning: '" + Values.escaped(names.getFirst()) + "'"
                     + (names.size() == 1 ? " names " : " and " + (names.size() - 1) + " more name ")
                     + directory.givenPath() + " by its absolute path, so the check may read the installed files instead"
                     + " of revision " + wanted.revision() + "; use relative paths");

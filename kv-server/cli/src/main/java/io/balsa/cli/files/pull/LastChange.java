@@ -34,9 +34,9 @@ final class LastChange implements WatchListener {
             LastChange replay = new LastChange(end);
             var watch = client.watchAsync(Watched.prefix(prefix).from(end - span + 1), replay);
             try {
-                var unused = replay.done.await(WAIT_SECONDS, TimeUnit.SECONDS);
+                var _ = replay.done.await(WAIT_SECONDS, TimeUnit.SECONDS);
             } finally {
-                var unused = watch.thenAccept(Watch::close);
+                var _ = watch.thenAccept(Watch::close);
             }
             if (!replay.wasCompacted) {
                 return replay.found;

@@ -52,7 +52,7 @@ final class PrefixSource {
         }
         List<IncompleteChange> incomplete = IncompleteChange.among(entries);
         if (!incomplete.isEmpty()) {
-            IncompleteChange change = incomplete.get(0);
+            IncompleteChange change = incomplete.getFirst();
             throw new PullException(
                     ExitCodes.CONDITION_FAILED,
                     change.describe() + "; no file was changed; " + change.remedies(reporter.asOperator()));
@@ -80,7 +80,7 @@ final class PrefixSource {
 
     private Subscription open() throws IOException {
         if (subscription == null || subscription.isStopped) {
-            var unused = prefix.list(client); // Enforces the limit, which the cache lacks.
+            var _ = prefix.list(client); // Enforces the limit, which the cache lacks.
             Subscription opened = new Subscription(client.cached(prefix.text()));
             opened.cache.onChange(opened);
             subscription = opened;
@@ -127,7 +127,7 @@ final class PrefixSource {
 
         @Override
         public void changed(Changes changes) {
-            if (changes.revision() == 0 && changes.changes().get(0).now().isPresent()) {
+            if (changes.revision() == 0 && changes.changes().getFirst().now().isPresent()) {
                 return; // The initial entries, which the caller of open() reads anyway.
             }
             try {

@@ -184,7 +184,7 @@ public final class PullCommand extends ClusterCommand {
                 }
                 isUpToDate = result != null;
                 reported = null;
-                var unused = hasEvent || awaitEvent(target, Long.MAX_VALUE);
+                var _ = hasEvent || awaitEvent(target, Long.MAX_VALUE);
             } catch (IOException | BalsaException failure) {
                 if (!watch) {
                     throw failure;

@@ -83,7 +83,7 @@ final class Puller implements AutoCloseable {
         if (wanted.isSameAs(failed)) {
             if (lock != null) {
                 // Keeps or regains the lock, so that this host tries the next change first.
-                var unused = lock.poll(wanted);
+                var _ = lock.poll(wanted);
             }
             return null;
         }
@@ -139,7 +139,7 @@ final class Puller implements AutoCloseable {
     private Result apply(FileSet wanted, boolean wasPending, @Nullable Held trial)
             throws IOException, InterruptedException {
         if (hooks.hasReload()) {
-            var unused = pending.begin();
+            var _ = pending.begin();
         }
         failed = null;
         if (approved != null) {

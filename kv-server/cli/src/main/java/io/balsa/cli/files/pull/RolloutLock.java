@@ -85,7 +85,7 @@ final class RolloutLock implements AutoCloseable {
             }
         }
         request = lock.tryAcquire().map(CompletableFuture::completedFuture).orElseGet(() -> joinQueue(files));
-        var unused = request.whenComplete(this::onResult);
+        var _ = request.whenComplete(this::onResult);
         return null;
     }
 
@@ -100,19 +100,17 @@ final class RolloutLock implements AutoCloseable {
                         + reporter.remedies(files)));
         requestedAtNanos = System.nanoTime();
         CompletableFuture<Held> queued = lock.acquireAsync(YEAR);
-        var unused = queued.copy()
-                .orTimeout(waitMax.toNanos(), TimeUnit.NANOSECONDS)
-                .whenComplete((held, failure) -> {
-                    if (failure instanceof TimeoutException) {
-                        wake.run();
-                    }
-                });
+        var _ = queued.copy().orTimeout(waitMax.toNanos(), TimeUnit.NANOSECONDS).whenComplete((held, failure) -> {
+            if (failure instanceof TimeoutException) {
+                wake.run();
+            }
+        });
         return queued;
     }
 
     private void onResult(@Nullable Held held, @Nullable Throwable failure) {
         if (held != null) {
-            var unused = held.lost().thenRun(wake);
+            var _ = held.lost().thenRun(wake);
         }
         if (!(failure instanceof CancellationException)) {
             wake.run();
@@ -183,7 +181,7 @@ final class RolloutLock implements AutoCloseable {
     public void close() {
         if (request != null) {
             request.cancel(false);
-            var unused = request.thenAccept(Held::close);
+            var _ = request.thenAccept(Held::close);
             request = null;
         }
     }

@@ -182,7 +182,7 @@ final class StoredVersion {
     /** Deletes the rest, unless foreign files remain. */
     void deleteHome() throws IOException {
         if (Files.notExists(files)) {
-            var unused = PrivateFiles.deleteTree(home, path -> true);
+            var _ = PrivateFiles.deleteTree(home, path -> true);
         }
     }
 

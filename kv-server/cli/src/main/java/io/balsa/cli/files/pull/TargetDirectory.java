@@ -266,7 +266,7 @@ final class TargetDirectory implements AutoCloseable {
                 if (number != currentNumber() && !retired.containsKey(home(number))) {
                     StoredVersion version = StoredVersion.read(home(number));
                     if (version.deleteFiles() && current != null) {
-                        var unused = prepareLink(current); // After a kill, the next start finds it and announces.
+                        var _ = prepareLink(current); // After a kill, the next start finds it and announces.
                     }
                     version.deleteHome();
                 }

@@ -47,7 +47,7 @@ final class IgnoredFiles {
         if (!pushed.isEmpty() && !isChosen) {
             boolean isOne = pushed.size() == 1;
             throw new IOException("Git ignores the file for '"
-                    + Values.escaped(pushed.get(0).toString()) + "'"
+                    + Values.escaped(pushed.getFirst().toString()) + "'"
                     + (isOne ? "" : " and " + (pushed.size() - 1) + " more")
                     + "; use --tracked or --exclude to leave ignored files out, or --include-ignored to push them");
         }
