@@ -6,6 +6,7 @@ updates:
     # The version caps in docs/internals/dependencies.md.
     ignore:
       - { dependency-name: 'org.junit*', versions: ['[6,)'] }
+      - { dependency-name: 'io.etcd:*', versions: ['0.8.8'] }
       - { dependency-name: 'org.jspecify:*' }
       - { dependency-name: 'org.springframework.boot:spring-boot-starter' }
       - { dependency-name: 'com.github.ulisesbocchio:*', versions: ['[4.0.0,4.0.4]'] }

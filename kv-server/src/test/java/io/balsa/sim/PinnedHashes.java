@@ -10,14 +10,14 @@ import java.util.TreeMap;
  */
 final class PinnedHashes {
     static final Map<Long, String> BY_SEED = new TreeMap<>(Map.of(
-            1L, "30fc545ded7b8762",
-            2L, "5d243822042aad6f",
-            3L, "969a01c1be9cc50f",
-            5L, "1c5cb8b8fd8de7bb",
-            8L, "5b74144f5946edc0",
-            10L, "72c02e85edff95c9",
-            893L, "f908ae89c9700143",
-            1336L, "2ed936cf3f64efec"));
+            1L, "6fe413fd8ec4ec55",
+            2L, "c070a8c72b303a1f",
+            3L, "f8f44fd8818822b8",
+            5L, "ea2d3f2abd98aeca",
+            8L, "fba2c7a121df2c61",
+            10L, "d265b62dd4702e11",
+            893L, "335f8e5eb9892222",
+            1336L, "7f4ba682933b9717"));
 
     private PinnedHashes() {}
 

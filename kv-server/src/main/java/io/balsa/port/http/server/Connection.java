@@ -125,13 +125,12 @@ final class Connection {
     }
 
     private void arrived(Exchange exchange) {
+        BodyReader body = exchange.body;
         if (closing) {
             close();
-        } else if (exchange.body != null) {
-            // After the read. If the client gave up during a pause of the server, that is known then, and it gets no
-            // lock.
-            channel.eventLoop()
-                    .execute(() -> VertxInternals.dispatch(dispatcher.context, exchange.body, BodyReader::end));
+        } else if (body != null) {
+            // Wait for the end of the read, which reveals a client that has already left. Such a client gets no lock.
+            channel.eventLoop().execute(() -> VertxInternals.dispatch(dispatcher.context, body, BodyReader::end));
         }
     }
 

@@ -18,7 +18,6 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ final class Dispatcher {
     /** Times the requests that match no route. */
     final HttpTimer otherTimer;
 
-    private final Map<HttpConnection, Connection> connections = new IdentityHashMap<>();
+    private final IdentityHashMap<HttpConnection, Connection> connections = new IdentityHashMap<>();
 
     private boolean stopping;
     private @Nullable Promise<Void> whenEmpty;
@@ -225,23 +224,20 @@ final class Dispatcher {
 
     /** Rejects a request whose request line or headers cannot be decoded. */
     void handleInvalid(Exchange exchange) {
-        Throwable cause = exchange.request().decoderResult().cause();
-        Problem problem;
-        if (cause instanceof TooLongHttpLineException) {
-            problem = Problem.of(
-                            Problem.URI_TOO_LONG,
-                            "the request line exceeds the limit of " + Limits.REQUEST_LINE_BYTES_MAX + " bytes")
-                    .with("limit", Limits.REQUEST_LINE_BYTES_MAX);
-        } else if (cause instanceof TooLongFrameException) {
-            problem = Problem.of(
-                            Problem.HEADERS_TOO_LARGE,
-                            "the request headers exceed the limit of " + Limits.HEADER_BYTES_MAX + " bytes")
-                    .with("limit", Limits.HEADER_BYTES_MAX);
-        } else if (cause instanceof Refused refused) {
-            problem = refused.problem();
-        } else {
-            problem = Problem.malformed(String.valueOf(cause.getMessage()));
-        }
+        Problem problem = switch (exchange.request().decoderResult().cause()) {
+            case TooLongHttpLineException _ ->
+                Problem.of(
+                                Problem.URI_TOO_LONG,
+                                "the request line exceeds the limit of " + Limits.REQUEST_LINE_BYTES_MAX + " bytes")
+                        .with("limit", Limits.REQUEST_LINE_BYTES_MAX);
+            case TooLongFrameException _ ->
+                Problem.of(
+                                Problem.HEADERS_TOO_LARGE,
+                                "the request headers exceed the limit of " + Limits.HEADER_BYTES_MAX + " bytes")
+                        .with("limit", Limits.HEADER_BYTES_MAX);
+            case Refused refused -> refused.problem();
+            case Throwable other -> Problem.malformed(String.valueOf(other.getMessage()));
+        };
         exchange.response().send(problem);
     }
 

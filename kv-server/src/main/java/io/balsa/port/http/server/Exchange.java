@@ -95,7 +95,7 @@ public final class Exchange {
         }
         Parameters given = Parameters.of(pathEnd == target.length() ? null : target.substring(pathEnd + 1));
         parameters = given;
-        HttpMethod method = MethodOverride.methodOf(request.method(), given);
+        HttpMethod method = MethodOverride.methodOf(request, given);
         Resource selected = resource.select(given);
         resource = selected;
         Route found = selected.route(method);

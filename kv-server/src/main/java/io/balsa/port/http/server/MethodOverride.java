@@ -1,6 +1,7 @@
 package io.balsa.port.http.server;
 
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 
 /**
  * Lets a PUT or DELETE travel as a POST, which proxies do not repeat: {@code POST /v1/kv/a?method=PUT}. The method is
@@ -19,14 +20,19 @@ final class MethodOverride {
         }
     }
 
-    /** Returns the method that the query names, or else {@code sent}. Throws {@link Refused} if it cannot replace it. */
-    static HttpMethod methodOf(HttpMethod sent, Parameters parameters) {
+    /**
+     * Returns the method that the query names, or else the request's. Throws {@link Refused} if it cannot replace that.
+     * It must not be percent-encoded, which would hide it from a proxy's rules.
+     */
+    static HttpMethod methodOf(HttpServerRequest request, Parameters parameters) {
+        HttpMethod sent = request.method();
         String name = parameters.word(PARAMETER);
         if (name == null) {
             return sent;
         }
         HttpMethod named = name.equals("PUT") ? HttpMethod.PUT : HttpMethod.DELETE;
-        if (!name.equals(named.name()) || !(sent.equals(HttpMethod.POST) || sent.equals(named))) {
+        boolean isLiteral = ("&" + request.query() + "&").contains("&method=" + name + "&");
+        if (!name.equals(named.name()) || !(sent.equals(HttpMethod.POST) ? isLiteral : sent.equals(named))) {
             throw new Refused(Problem.badRequest("the parameter 'method' must be PUT or DELETE, in a POST request"));
         }
         return named;

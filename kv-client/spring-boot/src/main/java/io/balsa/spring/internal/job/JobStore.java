@@ -176,7 +176,7 @@ final class JobStore {
                     unsaved = false;
                     return true;
                 }
-                if (adopt(result.getFirst(), held)) {
+                if (adopt(result.get(0), held)) {
                     return false;
                 }
             }
