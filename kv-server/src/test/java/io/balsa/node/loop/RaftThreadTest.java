@@ -143,7 +143,7 @@ final class RaftThreadTest {
         List<Integer> turnsAtReply = new CopyOnWriteArrayList<>();
         thread.submitTogether(() -> {
             write(_ -> turnsAtReply.add(turns.get()));
-            WriteResult other = get(CompletableFuture.supplyAsync(this::write).thenCompose(result -> result));
+            WriteResult other = get(CompletableFuture.supplyAsync(() -> get(write())));
             assertThat(other).isInstanceOf(WriteResult.Applied.class);
             assertThat(turnsAtReply).isEmpty();
             write(_ -> turnsAtReply.add(turns.get()));

@@ -38,6 +38,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -67,6 +68,8 @@ public final class InProcessNode implements Node, AutoCloseable {
     private boolean holding;
     private volatile long writes;
     private long reads;
+    private final AtomicInteger submitted = new AtomicInteger();
+    private final AtomicInteger mostSubmittedTogether = new AtomicInteger();
     private volatile @Nullable Refusal refusal;
     private volatile @Nullable Uncertainty uncertainty;
     private volatile @Nullable NodeId leader = OWN;
@@ -170,6 +173,18 @@ public final class InProcessNode implements Node, AutoCloseable {
         });
     }
 
+    @Override
+    public void submitTogether(Runnable submissions) {
+        int before = submitted.get();
+        submissions.run();
+        mostSubmittedTogether.accumulateAndGet(submitted.get() - before, Math::max);
+    }
+
+    /** Returns the most reads and writes in one {@link #submitTogether} since the last call of this method. */
+    public int takeMostSubmittedTogether() {
+        return mostSubmittedTogether.getAndSet(0);
+    }
+
     /** Returns the number of commands submitted to this node. */
     public long writes() {
         run(() -> {});
@@ -206,6 +221,7 @@ public final class InProcessNode implements Node, AutoCloseable {
     }
 
     private void apply(ByteBuffer command, Consumer<WriteResult> reply) {
+        submitted.incrementAndGet();
         if (broken) {
             throw new IllegalStateException("the node is broken, as the test asked");
         }
@@ -253,6 +269,7 @@ public final class InProcessNode implements Node, AutoCloseable {
 
     @Override
     public void read(Query query, Consistency consistency, long timeoutMillis, Consumer<ReadResult> reply) {
+        submitted.incrementAndGet();
         if (broken) {
             throw new IllegalStateException("the node is broken, as the test asked");
         }
@@ -319,6 +336,7 @@ public final class InProcessNode implements Node, AutoCloseable {
     @Override
     public void change(
             MembershipChange change, long expectedRevision, long timeoutMillis, Consumer<ChangeResult> reply) {
+        submitted.incrementAndGet();
         if (broken) {
             throw new IllegalStateException("the node is broken, as the test asked");
         }

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests of one connection that do not wait for each other's answers, in front of a node that holds its own back. */
 class PipeliningTest {
@@ -158,6 +160,16 @@ class PipeliningTest {
     }
 
     @Test
+    void http10ConnectionStaysOpenOnlyOnRequest() throws IOException {
+        try (RawConnection wire = wire()) {
+            wire.send("GET /v1/limits HTTP/1.0\r\nConnection: Keep-Alive, TE\r\n\r\n GET /v1/limits HTTP/1.0\r\n\r\n");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.0 200 ").containsIgnoringCase("connection: keep-alive");
+            assertThat(wire.readResponse()).startsWith("HTTP/1.0 200 ").containsIgnoringCase("connection: close");
+            assertThat(wire.isClosedByServer()).isTrue();
+        }
+    }
+
+    @Test
     void responseWaitsForEarlierResponses() throws IOException {
         try (RawConnection wire = wire()) {
             wire.send(get("/v1/kv/order") + get("/v1/limits") + get("/v1/nowhere"));
@@ -200,10 +212,11 @@ class PipeliningTest {
         assertThat(writes()).isEqualTo(2);
     }
 
-    @Test
-    void requestsAfterConnectionCloseAreIgnored() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"close", "TE, close"})
+    void requestsAfterConnectionCloseAreIgnored(String options) throws IOException {
         try (RawConnection wire = wire()) {
-            wire.send(put("last/1", "x") + put("last/2", "x", "Connection: close\r\n") + put("last/3", "x"));
+            wire.send(put("last/1", "x") + put("last/2", "x", "Connection: " + options + "\r\n") + put("last/3", "x"));
             assertThat(writes()).isEqualTo(1);
             server.node.release();
             assertThat(wire.readResponse()).contains("\"key\":\"last/1\"");
@@ -256,7 +269,7 @@ class PipeliningTest {
     void foldedHeaderIsFoundAfterABodyWhoseOwnLinesAreIndented() throws IOException {
         server.node.release();
         String chunked = "PUT /v1/kv/indented HTTP/1.1\r\n" + HOST + "Transfer-Encoding: chunked\r\n\r\n"
-                + "8\r\n\n\r\n a\n b\r\n0\r\n\r\n";
+                + "3;a=f\r\n\n\r\n\r\n05\r\n a\n b\r\n0\r\nFace: 1\r\n\r\n";
         for (String first : new String[] {put("indented", "\n\r\n a\n b"), chunked}) {
             try (RawConnection wire = wire()) {
                 wire.send(first + get("/v1/kv/indented?raw") + first + put("folded", "x", "X: a\r\n b\r\n"));

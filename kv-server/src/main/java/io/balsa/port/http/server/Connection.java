@@ -80,7 +80,8 @@ final class Connection {
         }
         Exchange exchange = new Exchange(dispatcher, this, request);
         current = exchange;
-        exchange.response().closesConnection = budget.exceededLimit() != null; // The reserve carries one request.
+        exchange.response().closesConnection = budget.exceededLimit() != null // The reserve carries one request.
+                || request.headers().contains(HttpHeaders.CONNECTION, HttpHeaders.CLOSE, true);
         if (request.decoderResult().isFailure()) {
             dispatcher.handleInvalid(exchange);
             return;

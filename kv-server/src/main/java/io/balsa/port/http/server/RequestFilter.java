@@ -7,13 +7,16 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderResult;
-import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ByteProcessor;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +37,17 @@ final class RequestFilter extends ChannelInboundHandlerAdapter {
 
     private boolean isFirstRead = true;
     private boolean inBody;
-    /** What the {@code Content-Length} still allows; 0 in a head or a chunked body. */
+    /** The rest of the body or of its current chunk, which needs no scanning. */
     private long bodyBytesLeft;
+    /** Reads the sizes in a chunked body; null elsewhere, and after the last chunk. */
+    private @Nullable ChunkSize chunkSize;
+
+    private boolean hasRequestLine;
     /** The bytes of the current line that have arrived. */
     private int lineBytes;
 
     private @Nullable Refused defect;
+    private boolean isWrongScheme;
 
     RequestFilter(Connection connection) {
         this.connection = connection;
@@ -65,6 +73,7 @@ final class RequestFilter extends ChannelInboundHandlerAdapter {
 
     private void rejectScheme(String detail, String logged) {
         connection.warn(logged);
+        isWrongScheme = true;
         defect = new Refused(Problem.badRequest(detail));
     }
 
@@ -83,7 +92,7 @@ final class RequestFilter extends ChannelInboundHandlerAdapter {
         isFirstRead = false;
         try {
             while (bytes.isReadable()) {
-                int part = bodyBytesLeft > 0 ? (int) Math.min(bodyBytesLeft, bytes.readableBytes()) : scan(bytes);
+                int part = nextPart(bytes);
                 if (part < 0) {
                     connection.abort();
                     return;
@@ -96,6 +105,24 @@ final class RequestFilter extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private int nextPart(ByteBuf bytes) {
+        if (bodyBytesLeft > 0) {
+            int part = (int) Math.min(bodyBytesLeft, bytes.readableBytes());
+            bodyBytesLeft -= part;
+            return part;
+        }
+        if (chunkSize == null) {
+            return scan(bytes);
+        }
+        int lineFeed = bytes.forEachByte(chunkSize);
+        if (lineFeed < 0) {
+            return bytes.readableBytes();
+        }
+        bodyBytesLeft = chunkSize.bytes == 0 ? 0 : chunkSize.bytes + BLANK_LINE_BYTES;
+        chunkSize = chunkSize.bytes == 0 ? null : new ChunkSize();
+        return lineFeed + 1 - bytes.readerIndex();
+    }
+
     /**
      * Returns the number of bytes up to the next blank line, which ends both a head and a chunked body. Returns -1 for a
      * line that is longer than any header, if the server has no memory for it.
@@ -103,7 +130,7 @@ final class RequestFilter extends ChannelInboundHandlerAdapter {
     private int scan(ByteBuf bytes) {
         int at = bytes.readerIndex();
         while (at < bytes.writerIndex()) {
-            if (!inBody && lineBytes == 0 && (bytes.getByte(at) == ' ' || bytes.getByte(at) == '\t')) {
+            if (hasRequestLine && lineBytes == 0 && (bytes.getByte(at) == ' ' || bytes.getByte(at) == '\t')) {
                 defect = new Refused(
                         Problem.malformed("folded header lines are not supported; put each header on one line"));
             }
@@ -118,8 +145,27 @@ final class RequestFilter extends ChannelInboundHandlerAdapter {
             if (length <= BLANK_LINE_BYTES) {
                 break;
             }
+            hasRequestLine |= !inBody && lineFeed >= 0;
         }
         return at - bytes.readerIndex();
+    }
+
+    /** Reads the line before a chunk, up to its line feed. The decoder rejects an invalid one. */
+    private static final class ChunkSize implements ByteProcessor {
+        long bytes;
+        private boolean hasDigit;
+        private boolean isComplete;
+
+        @Override
+        public boolean process(byte next) {
+            if (!isComplete && HexFormat.isHexDigit(next)) {
+                bytes = Math.min(Integer.MAX_VALUE, 16 * bytes + HexFormat.fromHexDigit(next));
+                hasDigit = true;
+            } else {
+                isComplete = hasDigit;
+            }
+            return next != '\n';
+        }
     }
 
     /** Receives the decoder's messages while {@link RequestFilter#channelRead} passes it a part. */
@@ -131,9 +177,8 @@ final class RequestFilter extends ChannelInboundHandlerAdapter {
             } else if (message instanceof LastHttpContent) {
                 inBody = false;
                 bodyBytesLeft = 0;
+                chunkSize = null;
                 connection.timeouts.requestReceived();
-            } else if (bodyBytesLeft > 0) {
-                bodyBytesLeft -= ((HttpContent) message).content().readableBytes();
             }
             context.fireChannelRead(message);
             connection.limitReading();
@@ -141,22 +186,32 @@ final class RequestFilter extends ChannelInboundHandlerAdapter {
 
         private void beginRequest(HttpRequest request) {
             inBody = true;
+            hasRequestLine = false;
             connection.timeouts.headReceived();
             connection.requestDecoded();
             HttpVersion version = request.protocolVersion();
-            if (version.majorVersion() != 1 || !version.protocolName().equals("HTTP")) {
+            if (!isWrongScheme
+                    && (version.majorVersion() != 1 || !version.protocolName().equals("HTTP"))) {
                 defect = new Refused(Problem.of(
                         Problem.VERSION_NOT_SUPPORTED, "this server supports HTTP/1.1 and HTTP/1.0, not " + version));
             }
             // Vert.x serves only these two objects. Later minor versions are treated as 1.1 (RFC 9110, 2.5).
             request.setProtocolVersion(
                     version.equals(HttpVersion.HTTP_1_0) ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1);
-            if (request.decoderResult().isFailure()) {
-                return;
+            boolean isDecoded = request.decoderResult().isSuccess();
+            if (isDecoded && HttpUtil.isTransferEncodingChunked(request)) {
+                chunkSize = new ChunkSize();
+            } else if (isDecoded) {
+                bodyBytesLeft = HttpUtil.getContentLength(request, 0L);
             }
-            bodyBytesLeft = HttpUtil.isTransferEncodingChunked(request) ? 0 : HttpUtil.getContentLength(request, 0L);
-            if (defect != null) {
+            if (defect != null && (isDecoded || isWrongScheme)) {
                 request.setDecoderResult(DecoderResult.failure(defect));
+            }
+            // Vert.x does not find these options in a list, such as "TE, close".
+            if (!HttpUtil.isKeepAlive(request)) {
+                request.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+            } else if (version.equals(HttpVersion.HTTP_1_0)) {
+                request.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
             }
         }
 

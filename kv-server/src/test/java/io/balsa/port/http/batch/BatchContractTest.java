@@ -133,6 +133,17 @@ class BatchContractTest {
     }
 
     @Test
+    void operationsAreSubmittedTogether() {
+        var _ = server.node.takeMostSubmittedTogether();
+        assertThat(results(
+                        "{'op':'put','key':'b/together','value':'x'}",
+                        "{'op':'get','key':'b/together'}",
+                        "{'op':'delete','key':'b/together'}"))
+                .hasSize(3);
+        assertThat(server.node.takeMostSubmittedTogether()).isEqualTo(3);
+    }
+
+    @Test
     void invalidOperationFailsWithoutAffectingTheOthers() {
         String long_ = "k".repeat(4_097);
         String huge = "v".repeat((1 << 20) + 1);

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** What arrives on a connection: the same requests wherever its packets end, and a head that is refused or makes sense. */
 final class HeadFuzzTest implements FuzzTest {
@@ -51,8 +52,20 @@ final class HeadFuzzTest implements FuzzTest {
         var _ = Accept.prefersBytes(text.repeat(Limits.HEADER_BYTES_MAX / Math.max(1, text.length())));
     }
 
-    /** All requests, in words, up to the first that is no HTTP. */
-    private static String read(byte[] input, int partBytes) {
+    /** Each part costs time, and memory that no budget counts while its request waits. */
+    @Test
+    void chunkIsDecodedAsOnePartWhateverItsLines() {
+        String chunk = "3E8;x\r\n" + "\r\n".repeat(500) + "\r\n";
+        String request =
+                "PUT / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n" + chunk + chunk + "0\r\n\r\n";
+        EmbeddedChannel channel = decode(request.getBytes(StandardCharsets.US_ASCII), request.length());
+        assertThat(channel.inboundMessages())
+                .as("the head, two chunks and the end")
+                .hasSize(4);
+        channel.finishAndReleaseAll();
+    }
+
+    private static EmbeddedChannel decode(byte[] input, int partBytes) {
         Http1ServerConfig config = new Http1ServerConfig()
                 .setMaxInitialLineLength(Limits.REQUEST_LINE_BYTES_MAX)
                 .setMaxHeaderSize(Limits.HEADER_BYTES_MAX);
@@ -63,6 +76,13 @@ final class HeadFuzzTest implements FuzzTest {
         for (int at = 0; at < input.length; at += partBytes) {
             channel.writeInbound(Unpooled.buffer().writeBytes(input, at, Math.min(partBytes, input.length - at)));
         }
+        budget.close();
+        return channel;
+    }
+
+    /** All requests, in words, up to the first that is no HTTP. */
+    private static String read(byte[] input, int partBytes) {
+        EmbeddedChannel channel = decode(input, partBytes);
         List<String> read = new ArrayList<>();
         boolean isHttp = true;
         for (HttpObject part = channel.readInbound(); part != null; part = channel.readInbound()) {
@@ -79,7 +99,6 @@ final class HeadFuzzTest implements FuzzTest {
             }
         }
         channel.finishAndReleaseAll();
-        budget.close();
         return String.join("", read);
     }
 

@@ -168,6 +168,8 @@ class JsonBufferTest {
 
     private static Buffer body(JsonBuffer json) {
         ByteBuffer body = json.toBody();
-        return Buffer.buffer().appendBytes(body.array(), 0, body.limit());
+        byte[] bytes = new byte[body.remaining()];
+        body.get(bytes);
+        return Buffer.buffer(bytes);
     }
 }
