@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.lmdbjava.CopyFlagSet;
 import org.lmdbjava.CopyFlags;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -209,8 +210,7 @@ final class LmdbChanges implements AutoCloseable {
     private void copy() throws IOException {
         if (random.nextInt(20) == 0) {
             Path copy = Files.createDirectories(directory.resolve("copy"));
-            CopyFlags[] flags = random.nextBoolean() ? new CopyFlags[] {CopyFlags.MDB_CP_COMPACT} : new CopyFlags[0];
-            env.copy(copy.toFile(), flags);
+            env.copy(copy, random.nextBoolean() ? CopyFlags.MDB_CP_COMPACT : CopyFlagSet.empty());
             check(copy.resolve("data.mdb"), sizes);
             Files.delete(copy.resolve("data.mdb"));
         }

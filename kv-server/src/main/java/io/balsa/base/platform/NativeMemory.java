@@ -51,11 +51,15 @@ public final class NativeMemory {
     private NativeMemory() {}
 
     private static long directMemoryLimit() {
-        HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        long bytes = jvm == null
-                ? 0
-                : Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
-        return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory();
+        try {
+            HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            long bytes = jvm == null
+                    ? 0
+                    : Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
+            return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory();
+        } catch (IllegalArgumentException notHotSpot) {
+            return Long.MAX_VALUE;
+        }
     }
 
     /** Returns a buffer of zeros. Unless it is {@linkplain #free freed}, the garbage collector does that. */

@@ -26,7 +26,7 @@ public enum Platform {
     public @Nullable String storageProblem() {
         String architecture = System.getProperty("os.arch", "");
         return this == WINDOWS && !architecture.equals("amd64")
-                ? "LMDB has no library for Windows on " + architecture + "; use a JDK for x64, or WSL 2"
+                ? "the store does not support Windows on " + architecture + "; use a JDK for x64, or WSL 2"
                 : null;
     }
 

@@ -82,17 +82,17 @@ final class LogTree implements AutoCloseable {
         LogScan scan = new LogScan(codec, reader, readCursor, verifiedBytes);
         try {
             scan.run(entries.stat(readTxn).entries);
+            this.head = scan.head();
+            this.last = scan.last();
+            this.bytes = scan.bytes();
+            this.lastCommit = readTxn.id();
+            this.usedBytes = Environments.usedBytes(env);
+            readTxn.reset();
+            remap();
         } catch (RuntimeException failure) {
             close();
             throw failure;
         }
-        this.head = scan.head();
-        this.last = scan.last();
-        this.bytes = scan.bytes();
-        this.lastCommit = readTxn.id();
-        this.usedBytes = Environments.usedBytes(env);
-        readTxn.reset();
-        remap();
     }
 
     /**

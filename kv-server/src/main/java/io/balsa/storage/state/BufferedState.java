@@ -498,7 +498,8 @@ public final class BufferedState implements State, AutoCloseable {
         disk.stopWaitingForSpace();
         dropCheckpointThatAwaitsLog();
         if (!closeDisk(flush == null || await(flush, CLOSE_MILLIS_MAX) != null)) {
-            throw new StorageException(replaced + ": cannot install a snapshot because a checkpoint has not finished");
+            throw new StorageException(
+                    replaced + ": cannot install a snapshot because a checkpoint or a read has not finished");
         }
         try {
             openFile.replace(() -> Renames.atomically(file, replaced));
