@@ -2,6 +2,7 @@ package io.balsa.storage.lmdb;
 
 import io.balsa.base.platform.NativeCalls;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import jnr.ffi.Pointer;
@@ -55,10 +56,15 @@ final class DirectBuffers extends BufferProxy<ByteBuffer> {
 
     @Override
     protected ByteBuffer out(ByteBuffer previous, Pointer value) {
-        int size = Math.max(0, (int) value.getLongLong(STRUCT_FIELD_OFFSET_SIZE)); // A damaged page can have any size.
+        int size = Math.max(0, (int) field(value, STRUCT_FIELD_OFFSET_SIZE)); // A damaged page can have any size.
         return NativeCalls.MEMORY
-                .asSlice(value.getLongLong(STRUCT_FIELD_OFFSET_DATA), size)
+                .asSlice(field(value, STRUCT_FIELD_OFFSET_DATA), size)
                 .asByteBuffer();
+    }
+
+    /** Reading through the pointer would slow a listing by several percent. */
+    private static long field(Pointer struct, int offset) {
+        return NativeCalls.MEMORY.get(ValueLayout.JAVA_LONG_UNALIGNED, struct.address() + offset);
     }
 
     @Override
