@@ -31,7 +31,7 @@ public enum PlantedBug {
     /** Affects only the log; checkpoints still wait for disk space. */
     IGNORES_FULL_DISK(
             "a full disk is not detected, and a failed commit is ignored",
-            new Patch("storage/DiskSpace.java", "spaceAlarm = evaluate(", "spaceAlarm = null; evaluate("),
+            new Patch("storage/DiskSpace.java", "spaceAlarm = mapAlarm", "SpaceAlarm ignored = mapAlarm"),
             IgnoredFailures.COMMIT,
             IgnoredFailures.APPEND),
     /** Serves linearizable reads as stale reads. */
