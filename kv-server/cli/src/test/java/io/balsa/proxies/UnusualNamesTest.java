@@ -60,7 +60,7 @@ final class UnusualNamesTest {
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*PAGE.*")
     void namesArriveUnchanged(Setup setup, @TempDir Path directory) throws Exception {
         try (LocalNode node = new LocalNode(directory, "n1")) {
-            node.start(LocalNode.SOLE_VOTER);
+            node.start(LocalNode.SOLE_VOTER, "--allowed-hosts=127.0.0.1"); // Apache marks requests as forwarded.
             node.awaitReady();
             try (ProxyProcess proxy = new ProxyProcess(setup, directory, Collections.nCopies(3, node.http));
                     BalsaClient direct = node.client().build();
