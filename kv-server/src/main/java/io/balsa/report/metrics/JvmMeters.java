@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** JVM and process metrics. Thread-safe. */
@@ -24,15 +25,23 @@ final class JvmMeters implements AutoCloseable {
             collections.bindTo(registry);
             new ClassLoaderMetrics().bindTo(registry);
             new JvmMemoryMetrics().bindTo(registry);
-            Gauge.builder("jvm.buffer.memory.used", NativeMemory::usedBytes)
-                    .description(
-                            "An estimate of the memory that the Java virtual machine is using for this buffer pool")
-                    .tag("id", "store")
-                    .baseUnit(BaseUnits.BYTES)
-                    .register(registry);
+            includeNativeMemory(registry);
             new JvmThreadMetrics().bindTo(registry);
             new ProcessorMetrics().bindTo(registry);
             new UptimeMetrics().bindTo(registry);
+        }
+    }
+
+    /** Adds the store's buffers, which the JVM does not know, to its direct ones. */
+    private static void includeNativeMemory(MeterRegistry registry) {
+        for (String name : List.of("jvm.buffer.memory.used", "jvm.buffer.total.capacity")) {
+            Gauge ofJvm = registry.get(name).tag("id", "direct").gauge();
+            registry.remove(ofJvm);
+            Gauge.builder(name, () -> ofJvm.value() + NativeMemory.usedBytes())
+                    .description(ofJvm.getId().getDescription())
+                    .tags(ofJvm.getId().getTags())
+                    .baseUnit(BaseUnits.BYTES)
+                    .register(registry);
         }
     }
 
