@@ -106,6 +106,12 @@ public final class CommandCodec {
         return at + 2 + length > command.limit() ? null : command.slice(at + 2, length);
     }
 
+    /** Returns whether the command {@linkplain Command#isRenewal renews leases}, with no wrapper but its caller. */
+    public static boolean isRenewal(ByteBuffer command) {
+        int at = bodyOffset(command);
+        return at < command.limit() && LeaseCodec.isRenewal(command.get(at));
+    }
+
     /** Returns whether the command is a {@link Command.Sequenced}, with or without a caller. */
     public static boolean hasWriteId(ByteBuffer command) {
         int at = bodyOffset(command);

@@ -124,4 +124,8 @@ final class LeaseCodec {
             default -> throw new MalformedCommandException("unknown command type " + kind);
         };
     }
+
+    static boolean isRenewal(byte kind) {
+        return kind == KEEP_ALIVE || kind == KEEP_ALIVE_ETCD || kind == KEEP_ALIVE_ALL;
+    }
 }

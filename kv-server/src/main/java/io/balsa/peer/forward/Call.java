@@ -31,6 +31,9 @@ abstract class Call<R> implements OpenRequest.Failures<R> {
     /** The number of attempts that did not reach a leader. */
     int retries;
 
+    /** Whether an earlier attempt may have taken effect. Also read by the thread of the {@link StallGuard}. */
+    volatile boolean isUncertain;
+
     Call(byte kind, long timeoutMillis, Consumer<R> reply) {
         this.kind = kind;
         this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -46,7 +49,7 @@ abstract class Call<R> implements OpenRequest.Failures<R> {
     final void trackWith(StallGuard guard) {
         if (guarded == null) {
             long graceMillis = kind == LOCK_WAIT ? Node.LOCK_WAIT_GRACE_MILLIS : 0;
-            guarded = new OpenRequest<>(remainingMillis() + graceMillis, this, reply);
+            guarded = new OpenRequest<>(remainingMillis() + graceMillis, this, this::respond);
             guard.track(guarded);
         }
     }
@@ -61,7 +64,30 @@ abstract class Call<R> implements OpenRequest.Failures<R> {
     }
 
     final void complete(R result) {
-        (guarded == null ? reply : guarded).accept(result);
+        if (guarded == null) {
+            respond(result);
+        } else {
+            guarded.accept(result);
+        }
+    }
+
+    private void respond(R result) {
+        reply.accept(isUncertain ? afterUncertainAttempt(result) : result);
+    }
+
+    /** Returns whether the request is retried after a change of leader although it may have taken effect. */
+    boolean isRepeatable() {
+        return false;
+    }
+
+    /** Returns whether the result's outcome is unknown because the leader has stepped down or stopped. */
+    boolean isInterrupted(R result) {
+        return false;
+    }
+
+    /** Returns the result to report if an earlier attempt may have taken effect. */
+    R afterUncertainAttempt(R result) {
+        return result;
     }
 
     final void reject(Refusal reason, NodeStatus status) {

@@ -22,8 +22,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards each request to the current leader. A request is retried only if it is certain that it was not applied. No
- * timer runs while there are no requests.
+ * Forwards each request to the current leader. A request is retried only if it is certain that it was not applied, or
+ * if it renews leases. No timer runs while there are no requests.
  */
 final class Forwarder {
     private static final long RETRY_MILLIS = 10;
@@ -129,10 +129,21 @@ final class Forwarder {
         call.runOn(node, timeoutMillis, result -> {
             if (call.refusal(result) == Refusal.NOT_LEADER) {
                 retry(call);
+            } else if (call.isInterrupted(result)
+                    && call.isRepeatable()
+                    && node.status().leader() != null) {
+                // Without a successor, this server has lost its quorum, and the client is better off at another one.
+                repeat(call);
             } else {
                 call.complete(result);
             }
         });
+    }
+
+    /** Retries a {@linkplain Call#isRepeatable repeatable} call whose attempt may have taken effect. */
+    void repeat(Call<?> call) {
+        call.isUncertain = true;
+        retry(call);
     }
 
     /**

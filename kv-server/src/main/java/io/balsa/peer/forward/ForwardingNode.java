@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A result may arrive before this server has applied the write; {@link WriteResult.Applied#index} tells when it has.
  *   <li>Concurrent writes may be applied in any order.
+ *   <li>A lease renewal is forwarded again after a change of leader, and so may be applied twice.
  *   <li>{@link Refusal#NOT_LEADER} means that the leader runs a release that does not accept the request from a follower.
  *   <li>Commands name their caller, and are authorized when they are applied. Authorize the other requests first, by a linearizable read.
  * </ul>

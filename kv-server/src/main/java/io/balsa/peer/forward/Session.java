@@ -132,6 +132,8 @@ final class Session {
         Refusal refusal = call.refusal(result);
         if (refusal == Refusal.NOT_LEADER || refusal == Refusal.NO_LEADER || refusal == Refusal.STOPPING) {
             forwarder.retry(call);
+        } else if (call.isInterrupted(result) && call.isRepeatable()) {
+            forwarder.repeat(call);
         } else {
             call.received(result, forwarder.node);
         }
@@ -156,6 +158,8 @@ final class Session {
         }
         if (deposedTicks >= DEPOSED_TICKS_MAX) {
             abandon(call -> true, Uncertainty.LEADER_CHANGED, status);
+        } else if (deposedTicks == 1) {
+            abandon(Call::isRepeatable, Uncertainty.LEADER_CHANGED, status);
         }
         flush();
         return true;
@@ -179,7 +183,11 @@ final class Session {
                 return false;
             }
             abandoned.put(sent.getKey(), sent.getValue());
-            call.lost(reason, status);
+            if (reason == Uncertainty.LEADER_CHANGED && call.isRepeatable()) {
+                forwarder.repeat(call);
+            } else {
+                call.lost(reason, status);
+            }
             return true;
         });
     }

@@ -117,6 +117,25 @@ final class WriteCall extends Call<WriteResult> {
         return result instanceof WriteResult.NotApplied refused ? refused.reason() : null;
     }
 
+    /** A second renewal only extends the leases again. */
+    @Override
+    boolean isRepeatable() {
+        return CommandCodec.isRenewal(command);
+    }
+
+    @Override
+    boolean isInterrupted(WriteResult result) {
+        return result instanceof WriteResult.Unknown unknown
+                && (unknown.reason() == Uncertainty.LEADER_CHANGED || unknown.reason() == Uncertainty.STOPPED);
+    }
+
+    @Override
+    WriteResult afterUncertainAttempt(WriteResult result) {
+        return result instanceof WriteResult.NotApplied refused
+                ? unknown(Uncertainty.LEADER_CHANGED, refused.leader(), refused.term())
+                : result;
+    }
+
     @Override
     public WriteResult notApplied(Refusal reason, @Nullable NodeId leader, long term) {
         return new WriteResult.NotApplied(reason, leader, term);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.kv.Command;
+import io.balsa.kv.Credential;
 import io.balsa.kv.HistoryStatus;
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
@@ -35,6 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Both ends of forwarding, on one thread whose timers the test drives. */
 @Timeout(120)
@@ -43,6 +46,9 @@ final class ForwardingNodeTest {
     private static final WriteResult APPLIED = new WriteResult.Applied(new Outcome.Written(5, 1, 5, null), 9, 7);
     private static final ByteBuffer SMALL = put(1, false);
     private static final ByteBuffer LARGE = put(1 << 20, false);
+    private static final ByteBuffer RENEWAL = CommandCodec.encode(new LeaseCommand.KeepAlive(4, 0));
+    private static final ByteBuffer COMBINED_RENEWAL = CommandCodec.withCaller(
+            Credential.ofToken(new byte[32]), CommandCodec.encode(new LeaseCommand.KeepAliveAll(List.of(4L, 5L))));
     private static final QueryResult HELD = new QueryResult.QueueEntry(
             9,
             4,
@@ -134,7 +140,7 @@ final class ForwardingNodeTest {
     void leaseRenewalBypassesTheInFlightLimit() {
         write(9_000, SMALL);
         assertThat(leader.writes).hasSize(8_192);
-        write(1, CommandCodec.encode(new LeaseCommand.KeepAlive(4, 0)));
+        write(1, RENEWAL);
         assertThat(leader.writes).hasSize(8_193);
     }
 
@@ -161,6 +167,68 @@ final class ForwardingNodeTest {
         assertThat(results)
                 .containsExactly(APPLIED, new WriteResult.Unknown(Uncertainty.LEADER_CHANGED, successor.id, 7));
         assertThat(successor.writes).hasSize(1);
+    }
+
+    @Test
+    void renewalsAreForwardedAgainAfterTheLeaderDies() {
+        write(1, RENEWAL);
+        write(1, COMBINED_RENEWAL);
+        link.state = PeerLink.State.CLOSED;
+        links.remove(leader.id);
+        ticks(20);
+        follower.leader = successor.id;
+        successor.result = APPLIED;
+        ticks(3);
+        assertThat(results).containsExactly(APPLIED, APPLIED);
+    }
+
+    @Test
+    void renewalDoesNotWaitForALeaderThatHangsAndIsReplaced() {
+        write(1, RENEWAL);
+        write(1, SMALL);
+        follower.leader = successor.id;
+        successor.result = APPLIED;
+        ticks(4);
+        assertThat(results).containsExactly(APPLIED);
+        leader.writes.get(0).reply().accept(new WriteResult.NotApplied(Refusal.NOT_LEADER, successor.id, 8));
+        ticks(60);
+        assertThat(results).hasSize(2).last().isInstanceOf(WriteResult.Unknown.class);
+        assertThat(successor.writes).extracting(StubNode.Write::command).containsExactly(RENEWAL);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LEADER_CHANGED", "STOPPED"})
+    void renewalIsForwardedAgainIfTheLeaderDoesNotKnowItsOutcome(Uncertainty reason) {
+        WriteResult unknown = new WriteResult.Unknown(reason, null, 8);
+        leader.result = unknown;
+        write(1, RENEWAL);
+        write(1, SMALL);
+        leader.result = APPLIED;
+        ticks(3);
+        assertThat(results).containsExactly(unknown, APPLIED);
+    }
+
+    @Test
+    void formerLeaderForwardsItsOwnRenewalOnlyIfItHasASuccessor() {
+        follower.leader = follower.id;
+        write(2, RENEWAL);
+        WriteResult unknown = new WriteResult.Unknown(Uncertainty.LEADER_CHANGED, null, 8);
+        follower.leader = null;
+        follower.writes.get(0).reply().accept(unknown);
+        follower.leader = successor.id;
+        successor.result = APPLIED;
+        follower.writes.get(1).reply().accept(unknown);
+        ticks(3);
+        assertThat(results).containsExactly(unknown, APPLIED);
+    }
+
+    @Test
+    void renewalThatWasSentIsNeverReportedAsNotApplied() {
+        write(1, RENEWAL);
+        link.state = PeerLink.State.CLOSED;
+        links.clear();
+        ticks(300);
+        assertThat(results).containsExactly(new WriteResult.Unknown(Uncertainty.LEADER_CHANGED, null, 7));
     }
 
     @Test

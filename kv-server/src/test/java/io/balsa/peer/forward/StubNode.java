@@ -26,6 +26,8 @@ final class StubNode implements Node {
 
     final NodeId id;
     final List<Write> writes = new ArrayList<>();
+
+    @Nullable
     NodeId leader = new NodeId(2);
     /** If set, every write gets this result immediately. */
     @Nullable
