@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Queues inputs for the next iteration (turn) of the Raft loop. Any thread may add inputs, and the Raft thread takes
  * them all at once. Client requests and peer messages have separate limits, so that a flood of requests cannot crowd
- * out messages.
+ * out messages. Lease renewals have a higher limit than other requests.
  */
 final class Inbox {
     private static final long NONE = -1;
@@ -49,12 +49,22 @@ final class Inbox {
      */
     @Nullable
     Refusal requests(Input input, int count) {
+        return requests(input, count, requestsMax);
+    }
+
+    /** Like {@link #requests(Input, int)}, for a request that renews leases. */
+    @Nullable
+    Refusal renewal(Input input) {
+        return requests(input, 1, 2L * requestsMax);
+    }
+
+    private @Nullable Refusal requests(Input input, int count, long limit) {
         boolean needsWakeUp;
         synchronized (this) {
             if (closed) {
                 return Refusal.STOPPING;
             }
-            if (requests >= requestsMax) {
+            if (requests >= limit) {
                 return Refusal.BUSY;
             }
             requests += count;

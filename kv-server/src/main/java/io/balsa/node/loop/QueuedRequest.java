@@ -42,6 +42,9 @@ final class QueuedRequest<R> extends OpenRequest<R> {
         void run(int timeoutTicks, Consumer<R> reply);
     }
 
+    /** Whether this request renews leases. Set before it is queued. */
+    boolean isRenewal;
+
     private @Nullable Action<R> action;
 
     QueuedRequest(long timeoutMillis, OpenRequest.Failures<R> failures, Consumer<R> reply, Action<R> action) {

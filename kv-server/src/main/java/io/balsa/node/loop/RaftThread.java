@@ -2,6 +2,7 @@ package io.balsa.node.loop;
 
 import io.balsa.kv.Access;
 import io.balsa.kv.Query;
+import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.ChangeResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.CorruptStoreException;
@@ -266,11 +267,13 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
 
     @Override
     public void write(WriteRequest request, Consumer<WriteResult> reply) {
-        requests.add(new QueuedRequest<>(
+        QueuedRequest<WriteResult> queued = new QueuedRequest<>(
                 request.timeoutMillis(),
                 QueuedRequest.WRITE,
                 reply,
-                (ticks, then) -> loop.write(request.command(), request.since(), ticks, then)));
+                (ticks, then) -> loop.write(request.command(), request.since(), ticks, then));
+        queued.isRenewal = CommandCodec.isRenewal(request.command());
+        requests.add(queued);
     }
 
     @Override
@@ -321,8 +324,16 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         Refusal refusal = guard.rejectsRequests() ? Refusal.NO_LEADER : inbox.requests(input, batch.size());
         if (refusal == null) {
             batch.forEach(guard::track);
-        } else {
-            batch.forEach(request -> request.fail(refusal, false, status()));
+            return;
+        }
+        for (QueuedRequest<?> request : batch) {
+            Refusal reason =
+                    refusal == Refusal.BUSY && request.isRenewal ? inbox.renewal(_ -> request.run(turnNanos)) : refusal;
+            if (reason == null) {
+                guard.track(request);
+            } else {
+                request.fail(reason, false, status());
+            }
         }
     }
 

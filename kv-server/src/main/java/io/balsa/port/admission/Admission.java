@@ -18,7 +18,6 @@ final class Admission {
     private final long bytesMax;
     private final RefusalLog refusals;
     private final AtomicInteger requests = new AtomicInteger();
-    private final AtomicInteger renewals = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
     Admission(int requestsMax, long bytesMax, RefusalLog refusals) {
@@ -28,12 +27,8 @@ final class Admission {
     }
 
     /** Admits a request with a body of {@code size} bytes, or throws {@link OverloadException} and counts nothing. */
-    void enter(long size) {
-        int now = requests.incrementAndGet();
-        if (now > requestsMax) {
-            requests.decrementAndGet();
-            throw overload("too many requests are in flight", requestsMax, now, SPREAD_LOAD);
-        }
+    void enter(long size, boolean mayRenew) {
+        enterMore(1, mayRenew);
         try {
             grow(size, size <= SMALL_BODY_BYTES ? reserveBytesMax() : bytesMax);
         } catch (OverloadException tooMuch) {
@@ -42,26 +37,17 @@ final class Admission {
         }
     }
 
-    /** Admits {@code more} operations of a batch, or throws {@link OverloadException} and counts nothing. */
-    void enterMore(int more) {
+    /**
+     * Admits {@code more} operations, or throws {@link OverloadException} and counts nothing. Lease renewals may exceed
+     * the limit by half, so other requests are rejected first.
+     */
+    void enterMore(int more, boolean mayRenew) {
+        long limit = mayRenew ? requestsMax + requestsMax / 2L : requestsMax;
         int now = requests.addAndGet(more);
-        if (now > requestsMax) {
+        if (now > limit) {
             requests.addAndGet(-more);
-            throw overload("too many requests are in flight", requestsMax, now, SPREAD_LOAD);
+            throw overload("too many requests are in flight", limit, now, SPREAD_LOAD);
         }
-    }
-
-    /** Admits batched lease renewals. They have a separate budget, which other batches cannot use up. */
-    void enterRenewals(int count) {
-        int now = renewals.addAndGet(count);
-        if (now > requestsMax / 2) {
-            leaveRenewals(count);
-            throw overload("too many lease renewals are in flight", requestsMax / 2, now, SPREAD_LOAD);
-        }
-    }
-
-    void leaveRenewals(int count) {
-        renewals.addAndGet(-count);
     }
 
     /**

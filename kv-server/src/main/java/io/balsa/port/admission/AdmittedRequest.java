@@ -5,10 +5,13 @@ package io.balsa.port.admission;
  * that increase the usage throw {@link OverloadException} if a limit is exceeded.
  */
 public final class AdmittedRequest {
+    /** Exceeds the size of the largest batch of renewals. */
+    private static final int RENEWALS_BYTES_MAX = 64 << 10;
+
     private final Admission admission;
     private final ClientLimiter client;
     private int requests;
-    private int renewals;
+    private boolean mayRenew;
     private long bytes;
 
     AdmittedRequest(Admission admission, ClientLimiter client) {
@@ -16,10 +19,15 @@ public final class AdmittedRequest {
         this.client = client;
     }
 
+    /** Sets whether the request may consist of lease renewals, which have a higher limit. */
+    public void setMayRenew(boolean may) {
+        mayRenew = may;
+    }
+
     public void enter(long bodyBytes) {
         client.countRequest();
         client.countBytes(bodyBytes);
-        admission.enter(bodyBytes);
+        admission.enter(bodyBytes, mayRenew && bodyBytes <= RENEWALS_BYTES_MAX);
         requests = 1;
         bytes = bodyBytes;
     }
@@ -50,22 +58,12 @@ public final class AdmittedRequest {
     }
 
     public void addRequests(int more) {
-        admission.enterMore(more);
+        admission.enterMore(more, mayRenew);
         client.countMoreRequests(more);
         requests += more;
     }
 
-    public void addRenewals(int more) {
-        admission.enterRenewals(more);
-        renewals += more;
-        client.countMoreRequests(more);
-    }
-
     public void leave() {
-        if (renewals > 0) {
-            admission.leaveRenewals(renewals);
-            renewals = 0;
-        }
         if (requests > 0 || bytes > 0) {
             admission.leave(requests, bytes);
             requests = 0;

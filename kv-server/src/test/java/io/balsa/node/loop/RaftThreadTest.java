@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.kv.Command;
 import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MemoryState;
 import io.balsa.kv.Precondition;
 import io.balsa.kv.codec.CommandCodec;
@@ -165,6 +166,24 @@ final class RaftThreadTest {
                 .containsExactly(Refusal.BUSY, Refusal.BUSY);
         go.complete(null);
         assertThat(admitted).hasSize(5).allMatch(result -> get(result) instanceof WriteResult.Applied);
+    }
+
+    @Test
+    void renewalsHaveAHigherLimitThanOtherRequests() throws InterruptedException {
+        startAndLead();
+        CompletableFuture<Void> go = block();
+        Stream.generate(this::write).limit(4).forEach(_ -> {});
+        List<WriteResult> results = new CopyOnWriteArrayList<>();
+        thread.submitTogether(() -> {
+            write(results::add);
+            for (int i = 0; i < 5; i++) {
+                thread.write(CommandCodec.encode(new LeaseCommand.KeepAlive(1, 0)), TIMEOUT_MILLIS, results::add);
+            }
+        });
+        assertThat(results).hasSize(2).hasOnlyElementsOfType(WriteResult.NotApplied.class);
+        go.complete(null);
+        await().until(() -> results.size() == 6);
+        assertThat(results.subList(2, 6)).hasOnlyElementsOfType(WriteResult.Applied.class);
     }
 
     @Test

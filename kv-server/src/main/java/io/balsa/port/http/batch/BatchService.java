@@ -72,6 +72,8 @@ public final class BatchService implements Service {
             throw new Refused(Problem.badRequest(
                     "a batch does not accept the Idempotency-Key header; set idempotencyKey on each operation"));
         }
+        // Only the body shows whether a batch consists of renewals. If it does not, start() applies the lower limit.
+        exchange.setMayRenew(true);
         exchange.readBody(BYTES_MAX, "the batch", body -> start(exchange, body));
     }
 
@@ -81,13 +83,12 @@ public final class BatchService implements Service {
                 BinaryBatchReader.accepts(exchange.head().contentType())
                         ? BinaryBatchReader.read(arrival, body)
                         : BatchReader.read(arrival, body);
-        int more = Math.max(0, operations.size() - 1);
+        boolean onlyRenews = operations.stream().allMatch(BatchOperation::isRenewal);
+        exchange.setMayRenew(onlyRenews);
+        exchange.admitMoreRequests(Math.max(0, operations.size() - 1));
         Node node = gateway.node(exchange);
-        if (operations.stream().allMatch(BatchOperation::isRenewal)) {
-            exchange.admitMoreRenewals(more);
+        if (onlyRenews) {
             node = renewals.batching(node, responses.callers.credential(exchange));
-        } else {
-            exchange.admitMoreRequests(more);
         }
         if (operations.stream().noneMatch(BatchOperation::isWrite)) {
             exchange.response().markReadOnly();

@@ -69,6 +69,7 @@ public final class LeaseService implements Service {
     }
 
     private void keepAlive(Exchange exchange) {
+        exchange.setMayRenew(true);
         exchange.admit();
         Renewal renewal = new Renewal(LeaseParameters.id(exchange.variable()), exchange.startNanos());
         gateway.write(

@@ -244,9 +244,9 @@ public final class Exchange {
         charge(AdmittedRequest::addRequests, more);
     }
 
-    /** Counts {@code more} lease renewals in this request. Throws {@link Refused} if the limit is exceeded. */
-    public void admitMoreRenewals(int more) {
-        charge(AdmittedRequest::addRenewals, more);
+    /** Sets whether the following admissions apply the higher limit of lease renewals. */
+    public void setMayRenew(boolean may) {
+        admitted.setMayRenew(may);
     }
 
     /** Sets the authenticated user for the audit log. */
