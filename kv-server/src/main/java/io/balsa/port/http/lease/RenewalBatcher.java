@@ -9,9 +9,12 @@ import io.balsa.kv.Outcome;
 import io.balsa.kv.codec.CommandCodec;
 import io.balsa.node.DelegatingNode;
 import io.balsa.node.Node;
+import io.balsa.node.NodeStatus;
+import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +24,8 @@ import java.util.function.Consumer;
 /**
  * Delays lease renewals briefly, and combines those of one caller into one log entry. The delay is harmless: clients
  * renew well before expiry, and the shortest TTL is one second. A renewal that the combined entry does not confirm is
- * repeated alone, which yields its error. Owned by one event loop.
+ * repeated alone, which yields its error. The entry has the longest timeout of its renewals, and each of them still
+ * ends at its own. Owned by one event loop.
  */
 public final class RenewalBatcher {
     private static final long INTERVAL_MILLIS = 50;
@@ -38,9 +42,13 @@ public final class RenewalBatcher {
     }
 
     /** What renewals must have in common to share an entry. */
-    private record Sender(Credential caller, boolean forwards, long timeoutMillis) {}
+    private record Sender(Credential caller, boolean forwards) {}
 
-    private record Delayed(long lease, WriteRequest request, Consumer<WriteResult> reply) {}
+    private record Delayed(long lease, WriteRequest request, Consumer<WriteResult> reply) {
+        long timeoutMillis() {
+            return request.timeoutMillis();
+        }
+    }
 
     public RenewalBatcher(Timer timer) {
         this.timer = timer;
@@ -58,7 +66,7 @@ public final class RenewalBatcher {
             public void write(WriteRequest request, Consumer<WriteResult> reply) {
                 try {
                     if (CommandCodec.decode(request.command()) instanceof LeaseCommand.KeepAlive renewal) {
-                        Group group = groupOf(new Sender(caller, target.forwards(), request.timeoutMillis()), target);
+                        Group group = groupOf(new Sender(caller, target.forwards()), target);
                         group.renewals.add(new Delayed(renewal.lease(), request, reply));
                     } else {
                         target.write(request, reply);
@@ -85,8 +93,8 @@ public final class RenewalBatcher {
         due.values().forEach(Group::submit);
     }
 
-    /** The renewals of one sender in one interval. Its results arrive on any thread. */
-    private static final class Group {
+    /** The renewals of one sender in one interval. */
+    private final class Group {
         private final Sender sender;
         private final Node node;
         private final List<Delayed> renewals = new ArrayList<>();
@@ -106,7 +114,7 @@ public final class RenewalBatcher {
                 if (part.size() == 1) {
                     node.write(part.getFirst().request, part.getFirst().reply);
                 } else {
-                    submitCombined(part);
+                    new Combined(node, part).submit();
                 }
             }
         }
@@ -119,38 +127,78 @@ public final class RenewalBatcher {
             String user = access.userOf(sender.caller);
             return user != null && access.grantCount(user) <= GRANTS_MAX;
         }
+    }
 
-        private void submitCombined(List<Delayed> part) {
+    /** The renewals of one log entry. Its result arrives on any thread. */
+    private final class Combined {
+        private final Node node;
+        private final long startNanos = System.nanoTime();
+        /** The renewals without a result: a suffix of the entry's, which are ordered by timeout. Guarded by this. */
+        private List<Delayed> open;
+
+        Combined(Node node, List<Delayed> renewals) {
+            this.node = node;
+            this.open = renewals.stream()
+                    .sorted(Comparator.comparingLong(Delayed::timeoutMillis))
+                    .toList();
+        }
+
+        void submit() {
             LeaseCommand command = new LeaseCommand.KeepAliveAll(
-                    part.stream().map(Delayed::lease).toList());
-            long startNanos = System.nanoTime();
-            node.write(
-                    new WriteRequest(CommandCodec.encode(command), WriteRequest.NO_SINCE, sender.timeoutMillis),
-                    result -> {
-                        long leftMillis =
-                                sender.timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-                        for (int i = 0; i < part.size(); i++) {
-                            Delayed renewal = part.get(i);
-                            if (result instanceof WriteResult.Applied applied
-                                    && applied.outcome() instanceof Outcome.Renewed renewed
-                                    && renewed.ttlMillis().get(i) > 0) {
-                                Outcome granted = new Outcome.Granted(
-                                        renewed.revision(),
-                                        renewal.lease,
-                                        renewed.ttlMillis().get(i));
-                                renewal.reply.accept(new WriteResult.Applied(granted, applied.index(), applied.term()));
-                            } else if (result instanceof WriteResult.Applied) {
-                                node.write(
-                                        new WriteRequest(
-                                                renewal.request.command(),
-                                                WriteRequest.NO_SINCE,
-                                                Math.max(1, leftMillis)),
-                                        renewal.reply);
-                            } else {
-                                renewal.reply.accept(result);
-                            }
-                        }
-                    });
+                    open.stream().map(Delayed::lease).toList());
+            long longestMillis = open.getLast().timeoutMillis();
+            scheduleExpiry();
+            node.write(CommandCodec.encode(command), longestMillis, this::complete);
+        }
+
+        private synchronized void scheduleExpiry() {
+            if (!open.isEmpty()
+                    && open.getFirst().timeoutMillis() < open.getLast().timeoutMillis()) {
+                long shortestMillis = open.getFirst().timeoutMillis();
+                timer.after(leftMillis(open.getFirst()), () -> expire(shortestMillis));
+            }
+        }
+
+        private void expire(long timeoutMillis) {
+            for (Delayed renewal : take(timeoutMillis)) {
+                NodeStatus status = node.status();
+                renewal.reply.accept(
+                        new WriteResult.Unknown(Uncertainty.COMMIT_TIMEOUT, status.leader(), status.term()));
+            }
+            scheduleExpiry();
+        }
+
+        /** Removes and returns the open renewals with at most this timeout. */
+        private synchronized List<Delayed> take(long timeoutMillis) {
+            List<Delayed> taken = open.stream()
+                    .takeWhile(renewal -> renewal.timeoutMillis() <= timeoutMillis)
+                    .toList();
+            open = List.copyOf(open.subList(taken.size(), open.size()));
+            return taken;
+        }
+
+        private long leftMillis(Delayed renewal) {
+            return Math.max(1, renewal.timeoutMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        }
+
+        private void complete(WriteResult result) {
+            List<Delayed> renewals = take(Long.MAX_VALUE);
+            if (!(result instanceof WriteResult.Applied applied)) {
+                renewals.forEach(renewal -> renewal.reply.accept(result));
+                return;
+            }
+            for (int i = 0; i < renewals.size(); i++) {
+                Delayed renewal = renewals.get(i);
+                long ttlMillis = applied.outcome() instanceof Outcome.Renewed renewed
+                        ? renewed.ttlMillis().get(renewed.ttlMillis().size() - renewals.size() + i)
+                        : 0;
+                if (ttlMillis > 0) {
+                    Outcome granted = new Outcome.Granted(applied.outcome().revision(), renewal.lease, ttlMillis);
+                    renewal.reply.accept(new WriteResult.Applied(granted, applied.index(), applied.term()));
+                } else {
+                    node.write(renewal.request.command(), leftMillis(renewal), renewal.reply);
+                }
+            }
         }
     }
 }

@@ -15,6 +15,7 @@ import io.balsa.node.Node;
 import io.balsa.node.Uncertainty;
 import io.balsa.node.WriteRequest;
 import io.balsa.node.WriteResult;
+import io.balsa.port.http.InProcessNode;
 import io.balsa.port.http.TestServer;
 import io.balsa.raft.Membership;
 import java.util.ArrayList;
@@ -30,11 +31,13 @@ class RenewalBatcherTest {
 
     private final TestServer server = new TestServer();
     private final List<Runnable> timers = new ArrayList<>();
+    private final List<Long> delays = new ArrayList<>();
+    private final List<Long> timeouts = new ArrayList<>();
     private final List<Command> sent = new ArrayList<>();
     private final List<Consumer<WriteResult>> replies = new ArrayList<>();
     private final Map<Long, WriteResult> results = new TreeMap<>();
     private final RenewalBatcher renewals = new RenewalBatcher((millis, task) -> {
-        assertThat(millis).isBetween(1L, 50L);
+        delays.add(millis);
         timers.add(task);
     });
     private final Node leader = new DelegatingNode(server.node) {
@@ -45,6 +48,7 @@ class RenewalBatcherTest {
             } catch (MalformedCommandException malformed) {
                 throw new AssertionError(malformed);
             }
+            timeouts.add(request.timeoutMillis());
             replies.add(reply);
         }
     };
@@ -64,13 +68,21 @@ class RenewalBatcherTest {
 
     private void renew(Credential caller, long... leases) {
         for (long lease : leases) {
-            WriteRequest request = new WriteRequest(CommandCodec.encode(one(lease)), WriteRequest.NO_SINCE, 5_000);
-            renewals.batching(leader, caller).write(request, result -> results.put(lease, result));
+            renewWithin(5_000, caller, lease);
         }
+    }
+
+    private void renewWithin(long timeoutMillis, Credential caller, long lease) {
+        renewals.batching(leader, caller)
+                .write(
+                        CommandCodec.encode(one(lease)),
+                        timeoutMillis,
+                        result -> assertThat(results.put(lease, result)).isNull());
     }
 
     private void flush() {
         assertThat(timers).hasSize(1);
+        assertThat(delays.getLast()).isBetween(1L, 50L);
         timers.remove(0).run();
     }
 
@@ -95,6 +107,35 @@ class RenewalBatcherTest {
                         Map.entry(1L, new WriteResult.Applied(new Outcome.Granted(9, 1, 1_000), 20, 2)),
                         Map.entry(3L, new WriteResult.Applied(new Outcome.Granted(9, 3, 3_000), 20, 2)));
         assertThat(sent).hasSize(3).endsWith(one(2));
+    }
+
+    @Test
+    void renewalsWithDifferentTimeoutsShareAnEntryAndEachEndsAtItsOwn() {
+        activate();
+        renewWithin(200_000, ANYONE, 1);
+        renewWithin(10_000, ANYONE, 2);
+        renewWithin(100_000, ANYONE, 3);
+        renewWithin(50_000, ANYONE, 4);
+        flush();
+        assertThat(sent).containsExactly(all(2L, 4L, 3L, 1L));
+        assertThat(timeouts).containsExactly(200_000L);
+
+        assertThat(delays.getLast()).isBetween(5_000L, 10_000L);
+        timers.removeFirst().run();
+        WriteResult timedOut = new WriteResult.Unknown(Uncertainty.COMMIT_TIMEOUT, InProcessNode.OWN, 7);
+        assertThat(results).containsOnly(Map.entry(2L, timedOut));
+        assertThat(delays.getLast()).isBetween(45_000L, 50_000L);
+
+        replies.get(0).accept(new WriteResult.Applied(new Outcome.Renewed(9, List.of(2L, 4L, 0L, 1L)), 20, 2));
+        timers.removeFirst().run();
+        assertThat(results)
+                .containsOnly(
+                        Map.entry(1L, new WriteResult.Applied(new Outcome.Granted(9, 1, 1), 20, 2)),
+                        Map.entry(2L, timedOut),
+                        Map.entry(4L, new WriteResult.Applied(new Outcome.Granted(9, 4, 4), 20, 2)));
+        assertThat(sent).hasSize(2).endsWith(one(3));
+        assertThat(timeouts.getLast()).isBetween(95_000L, 100_000L);
+        assertThat(timers).isEmpty();
     }
 
     @Test
