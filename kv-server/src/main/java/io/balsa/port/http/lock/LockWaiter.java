@@ -20,6 +20,7 @@ import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.support.Problems;
 import io.balsa.port.http.support.Responses;
 import io.balsa.raft.NodeId;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -38,6 +39,9 @@ final class LockWaiter {
     /** The longest that a response waits for the removal of its queue entry. */
     private static final long REMOVAL_MILLIS_MAX = 2_000;
 
+    /** The longest that a forwarded wait waits for a new leader. Its client is then better off at another server. */
+    private static final long SUCCESSOR_MILLIS_MAX = 1_000;
+
     private final NodeGateway gateway;
     private final Responses responses;
     private final Exchange exchange;
@@ -49,6 +53,10 @@ final class LockWaiter {
     private final AtomicBoolean isEnded = new AtomicBoolean();
 
     private boolean isCancelled;
+    private boolean isShared;
+    private long deadlineNanos;
+    /** Raft's term when the current attempt began. */
+    private long term;
 
     /**
      * Creates a waiter; {@link #start} begins the wait.
@@ -74,7 +82,14 @@ final class LockWaiter {
 
     /** Begins the wait. If it {@code isShared}, the entry must be {@link EntryLifetime#CLIENT_RENEWED}. */
     void start(long waitMillis, boolean isShared) {
+        this.isShared = isShared;
+        deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
         exchange.beginLongWait(this::cancel);
+        await(waitMillis, responses.node.status().term());
+    }
+
+    private void await(long waitMillis, long currentTerm) {
+        term = currentTerm;
         Node node = gateway.node(exchange);
         Consumer<ReadResult> reply = result -> {
             if (!isEnded.getAndSet(true)) {
@@ -111,7 +126,11 @@ final class LockWaiter {
             return;
         }
         if (result instanceof ReadResult.Refused refused) {
-            removeEntryBefore(() -> refused(refused));
+            if (lifetime == EntryLifetime.CLIENT_RENEWED && exchange.wantsForwarding() && isLeaderLost(refused)) {
+                awaitAtSuccessor(refused);
+            } else {
+                removeEntryBefore(() -> refused(refused));
+            }
             return;
         }
         ReadResult.Served served = (ReadResult.Served) result;
@@ -136,8 +155,35 @@ final class LockWaiter {
         }
     }
 
+    /**
+     * Resumes the wait once a new leader has confirmed a read, and so has committed the queue entry. Reports
+     * {@code refused} if there is no such leader.
+     */
+    private void awaitAtSuccessor(ReadResult.Refused refused) {
+        long millis = Math.clamp(leftMillis(), 1, SUCCESSOR_MILLIS_MAX);
+        gateway.node(exchange)
+                .read(new Query.QueueEntry(lease), Consistency.LINEARIZABLE, millis, exchange.then(read -> {
+                    if (isCancelled) {
+                        stopped();
+                    } else if (read instanceof ReadResult.Served served && served.term() > term) {
+                        isEnded.set(false);
+                        await(leftMillis(), served.term());
+                    } else {
+                        refused(refused);
+                    }
+                }));
+    }
+
+    private long leftMillis() {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
+    }
+
+    private static boolean isLeaderLost(ReadResult.Refused refused) {
+        return refused.reason() == Refusal.NOT_LEADER || refused.reason() == Refusal.NO_LEADER;
+    }
+
     private void refused(ReadResult.Refused refused) {
-        boolean lostLeadership = refused.reason() == Refusal.NOT_LEADER || refused.reason() == Refusal.NO_LEADER;
+        boolean lostLeadership = isLeaderLost(refused);
         if (lifetime == EntryLifetime.CLIENT_RENEWED || (lifetime == EntryLifetime.REQUEST && !lostLeadership)) {
             responses.refused(exchange, refused.reason(), refused.leader(), refused.term());
             return;
