@@ -52,6 +52,7 @@ import io.balsa.server.cluster.TransportMemberProbe;
 import io.balsa.server.cluster.TransportRemoteServers;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
+import io.balsa.server.vitals.FollowerLag;
 import io.balsa.server.vitals.PeerReports;
 import io.balsa.server.vitals.StallAlarm;
 import io.balsa.server.vitals.VitalsMonitor;
@@ -261,7 +262,8 @@ public final class Server implements AutoCloseable {
 
     /** Handles a peer request outside the Raft protocol. Runs on a worker thread and may block. */
     private byte[] handlePeerRequest(byte[] request) {
-        return TransportRemoteServers.handle(api, peers.transport(), leadership.journal(), etcd.url(), request);
+        boolean lags = raftThread.leaseHold().isLagging();
+        return TransportRemoteServers.handle(api, peers.transport(), leadership.journal(), etcd.url(), lags, request);
     }
 
     private Node guarded(Node node) {
@@ -403,7 +405,7 @@ public final class Server implements AutoCloseable {
         closeStack.closeLater(() -> await(Future.join(http.stop(), etcd.stop()), STOP_SECONDS_MAX));
         listeners.close();
         await(etcd.start(vertx, EVENT_LOOPS, shared, tls.http(), audit, transport), START_SECONDS_MAX);
-        raftThread.leaseHold().watch(eventLoops());
+        watchForLag(transport);
         raftThread.setLeaseClockPaused(false);
         vitals.start(
                 vertx,
@@ -432,6 +434,14 @@ public final class Server implements AutoCloseable {
                 raftPort,
                 config.dataDirectory(),
                 vertx.isNativeTransportEnabled() ? "epoll" : "NIO");
+    }
+
+    private void watchForLag(TcpTransport transport) {
+        raftThread.leaseHold().watch(eventLoops());
+        FollowerLag followers = new FollowerLag(
+                raftThread.leaseHold()::setFollowersLagging,
+                peer -> TransportRemoteServers.lags(transport, peer, FollowerLag.POLL_MILLIS));
+        vertx.setPeriodic(FollowerLag.POLL_MILLIS, timer -> followers.poll(raftThread.status()));
     }
 
     /** Records on a worker thread: the first entry opens the audit file, which must not block Raft's thread. */

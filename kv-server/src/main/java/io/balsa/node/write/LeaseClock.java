@@ -75,8 +75,9 @@ public final class LeaseClock {
         lastTurnNanos = nowNanos;
         lastClockMillis = stateMachine.leaseClockMillis();
         long millisToNextExpiry = stateMachine.millisToNextExpiry();
+        boolean hasLeases = millisToNextExpiry != Long.MAX_VALUE;
+        hold.probe(nowNanos, hasLeases);
         if (!raft.isLeader()) {
-            boolean hasLeases = millisToNextExpiry != Long.MAX_VALUE;
             hold.follow(elapsedNanos, raft.leader() == null ? elapsedNanos : countedNanos, hasLeases);
             hold.release();
             // Discard the elapsed time that has not been replicated yet. The next leader may count the same period, and

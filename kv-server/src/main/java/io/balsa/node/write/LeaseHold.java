@@ -6,8 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Decides when the {@link LeaseClock} is held because the leader cannot serve renewals: while the event loops of its
- * client ports lag, and while clients reconnect after an outage. Expiring leases then would only add to the load.
+ * Decides when the {@link LeaseClock} is held because the cluster cannot serve renewals: while the event loops of the
+ * leader or of several followers lag, and while clients reconnect after an outage. Expiring leases then would only add
+ * to the load.
  *
  * <p>Clients can cause lag, so holds draw on a budget. It refills so slowly that the expiry of a lease with a TTL of up
  * to ten minutes is delayed by at most 60 s. Used by the Raft thread, apart from the public methods.
@@ -29,10 +30,13 @@ public final class LeaseHold {
 
     private final AtomicInteger openProbes = new AtomicInteger();
     private volatile List<Executor> eventLoops = List.of();
+    private volatile boolean isLagging;
+    private volatile boolean areFollowersLagging;
     private volatile long currentNanos;
     private volatile long totalNanos;
     private long budgetNanos = BUDGET_NANOS_MAX;
     private long probedAtNanos;
+    private long lagsUntilNanos;
     private long servedAtNanos;
     private long holdUntilNanos;
     private boolean isNew;
@@ -41,6 +45,7 @@ public final class LeaseHold {
     LeaseHold(long nowNanos, boolean isNew) {
         this.isNew = isNew;
         probedAtNanos = nowNanos;
+        lagsUntilNanos = nowNanos;
         holdUntilNanos = nowNanos;
         servedAtNanos = nowNanos - OUTAGE_NANOS_MIN;
     }
@@ -48,6 +53,16 @@ public final class LeaseHold {
     /** Sets the event loops that serve the client ports. */
     public void watch(List<Executor> loops) {
         eventLoops = loops;
+    }
+
+    /** Returns whether this server's event loops have lagged in the last second. Measured only while leases exist. */
+    public boolean isLagging() {
+        return isLagging;
+    }
+
+    /** Sets whether so many followers lag that this leader must hold the clock. */
+    public void setFollowersLagging(boolean lagging) {
+        areFollowersLagging = lagging;
     }
 
     /** Returns for how long the clock has been held without a break, or 0 if it runs. */
@@ -70,14 +85,23 @@ public final class LeaseHold {
         servedAtNanos = nowNanos;
     }
 
+    /** Measures the lag of this server's event loops, in any role. */
+    void probe(long nowNanos, boolean hasLeases) {
+        if (hasLeases && lags(nowNanos)) {
+            // Lasts until the next probe can show whether the loops still lag.
+            lagsUntilNanos = nowNanos + 2 * LAG_NANOS_MIN;
+        }
+        boolean lagging = lagsUntilNanos - nowNanos > 0;
+        if (lagging != isLagging) { // Avoids a volatile write in each iteration of the Raft loop.
+            isLagging = lagging;
+        }
+    }
+
     /** Returns the part of the elapsed time that counts toward expiry. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the Raft thread writes.
     long discount(long nowNanos, long elapsedNanos) {
-        if (lags(nowNanos)) {
-            // Lasts until the next probe can show whether the loops still lag.
-            holdUntilNanos = nowNanos + Math.max(holdUntilNanos - nowNanos, 2 * LAG_NANOS_MIN);
-        }
-        if (holdUntilNanos - nowNanos <= 0 || budgetNanos < elapsedNanos) {
+        boolean isNeeded = isLagging || areFollowersLagging || holdUntilNanos - nowNanos > 0;
+        if (!isNeeded || budgetNanos < elapsedNanos) {
             budgetNanos = Math.min(BUDGET_NANOS_MAX, budgetNanos + elapsedNanos / REFILL_DIVISOR);
             release();
             return elapsedNanos;

@@ -57,7 +57,7 @@ final class ServerChecks {
                     "lease-clock-held",
                     id,
                     "no lease has expired for " + holdMillis / 1_000
-                            + " s, because the leader cannot keep up with its clients",
+                            + " s, because the servers cannot keep up with their clients",
                     "This ends when the clients have reconnected. If it recurs, give the servers more CPU."));
         }
         connections(id, status.number("connections", 0), status.number("connectionsMax", Long.MAX_VALUE))

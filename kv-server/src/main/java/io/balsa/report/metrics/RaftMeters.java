@@ -82,7 +82,7 @@ public final class RaftMeters {
                 now -> now.stalledMillis() / 1e3);
         meters.total(
                 "balsa.leases.clock.held",
-                "Time that did not count toward lease expiry, because this leader lagged or clients were reconnecting",
+                "Time that did not count toward lease expiry, because the servers lagged or clients were reconnecting",
                 "seconds",
                 vitals,
                 Vitals::leaseHoldSecondsTotal);

@@ -15,6 +15,8 @@ enum PeerRequestType {
     ETCD_URL(-1, 2),
     /** Asks for the server IDs that the peer has seen two processes use at the same time. */
     DUPLICATES(-1, 3),
+    /** Asks whether the server's event loops lag. The response is one byte, which is 1 if they do. */
+    LAG(-1, 5),
 
     /**
      * Asks for the peer's election journal; see {@link TransportJournals}. Unlike the other types, this request has no

@@ -76,13 +76,21 @@ public record TransportRemoteServers(
                 .map(response -> new String(response, StandardCharsets.UTF_8));
     }
 
+    /** Returns whether {@code server}'s event loops lag. Release 0.10.0 responds with its report, which means no. */
+    public static Future<Boolean> lags(TcpTransport transport, NodeId server, long timeoutMillis) {
+        return transport
+                .sendRequest(server, PeerRequestType.LAG.request(), timeoutMillis)
+                .map(response -> response.length == 1 && response[0] == 1);
+    }
+
     /** Returns the response to a peer request. May block. */
     public static byte[] handle(
-            Api api, TcpTransport transport, ElectionJournal journal, String etcdUrl, byte[] request) {
+            Api api, TcpTransport transport, ElectionJournal journal, String etcdUrl, boolean lags, byte[] request) {
         return switch (PeerRequestType.of(request)) {
             case REPORT -> api.report();
             case ETCD_URL -> etcdUrl.getBytes(StandardCharsets.UTF_8);
             case DUPLICATES -> DuplicatesJson.write(duplicates(transport));
+            case LAG -> new byte[] {(byte) (lags ? 1 : 0)};
             case JOURNAL -> TransportJournals.handleRequest(journal, request);
         };
     }

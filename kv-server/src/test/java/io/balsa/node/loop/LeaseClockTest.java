@@ -126,6 +126,36 @@ final class LeaseClockTest {
     }
 
     @Test
+    void laggingFollowersHoldTheClockWithinTheSameBudget() {
+        long lease = grant(5_000);
+        hold().setFollowersLagging(true);
+        pass(44_000);
+        assertThat(isAlive(lease)).isTrue();
+        pass(2_000);
+        assertThat(isAlive(lease)).isFalse();
+    }
+
+    @Test
+    void followerMeasuresItsLag() {
+        grant(60_000);
+        long term = loop.status().term() + 1;
+        follow(term);
+        List<Runnable> queued = lag();
+        followFor(1_100, term);
+        assertThat(hold().isLagging()).isTrue();
+        catchUp(queued);
+        followFor(1_100, term);
+        assertThat(hold().isLagging()).isFalse();
+    }
+
+    private void followFor(long duration, long term) {
+        for (long passed = 0; passed < duration; passed += TURN_MILLIS) {
+            millis += TURN_MILLIS;
+            follow(term);
+        }
+    }
+
+    @Test
     void eventLoopsThatAreMerelyBusyDelayNoExpiry() {
         long lease = grant(4_500);
         List<Runnable> queued = lag();
@@ -173,10 +203,7 @@ final class LeaseClockTest {
     void holdOfThePreviousLeaderUsesUpTheBudgetOfItsSuccessor() {
         long lease = grant(2_000);
         long term = loop.status().term() + 1;
-        for (int passed = 0; passed < 40_000; passed += TURN_MILLIS) {
-            millis += TURN_MILLIS;
-            follow(term);
-        }
+        followFor(40_000, term);
         lag();
         while (!loop.status().isLeader()) {
             pass(TURN_MILLIS);
