@@ -78,7 +78,7 @@ final class FollowerClientsTest {
 
     @Test
     void lockWaitAtAFollowerOutlastsChangesOfLeader() throws Exception {
-        long holder = post("/v1/locks/job", "lease");
+        long holder = post("/v1/locks/job", "fence");
         long waiter = post("/v1/locks/job?queue=true", "lease");
         FutureTask<Exchange> wait =
                 new FutureTask<>(() -> Servers.send(nodes.get(1), "GET /v1/locks/job?wait=50s&place=" + waiter, ""));
