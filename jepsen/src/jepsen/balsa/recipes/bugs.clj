@@ -45,7 +45,8 @@
    [["client/internal/lease/RenewingLease.java" "if (isAlive) {" "if (false) {"]]
 
    "a wait on a shared watch takes another's lock"
-   [["client/internal/lock/SharedWait.java" "holder() == entry.id()" "holder() != 0"]]
+   [["client/internal/lock/LockAcquisition.java" "if (holder(shared) == queued.id())" "if (holder(shared) != 0)"]
+    ["client/internal/lock/LockAcquisition.java" "() -> holder(shared) == queued.id()" "() -> holder(shared) != 0"]]
 
    "a deposed leader's work is not interrupted"
    [["client/internal/recipe/Campaign.java" "lease.interruptOnLoss(Thread.currentThread());" ""]]
@@ -59,9 +60,15 @@
      "queueValues(entry == null ? \"unused\" : queue.lock().name(),"]]
 
    "an interrupted waiter blocks the semaphore"
-   [["client/internal/recipe/SemaphoreQueue.java"
-     "Futures.discard(queued);"
-     "if (!Thread.currentThread().isInterrupted()) Futures.discard(queued);"]]
+   [["client/internal/lock/LockAcquisition.java"
+     "queued != null && !isHeld"
+     "queued != null && !isHeld && !Thread.currentThread().isInterrupted()"]
+    ["client/internal/recipe/SemaphoreQueue.java"
+     "try (first;"
+     "try ("]
+    ["client/internal/recipe/SemaphoreQueue.java"
+     "            return null;\n        }"
+     "return null; } finally { if (!Thread.currentThread().isInterrupted()) first.close(); }"]]
 
    "a writer does not wait for the readers"
    [["client/internal/recipe/ReadWriteQueue.java" "readers.areComplete(waiter)" "false"]]

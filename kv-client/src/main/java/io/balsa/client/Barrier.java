@@ -1,9 +1,9 @@
 package io.balsa.client;
 
 import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.recipe.BarrierParty;
 import io.balsa.client.internal.recipe.Participants;
-import io.balsa.client.internal.recipe.Waiter;
 import io.balsa.client.internal.support.OneLine;
 import java.time.Duration;
 import java.util.Objects;
@@ -52,7 +52,7 @@ public final class Barrier {
     public void await(Duration wait) {
         String prefix = "barriers/" + name + "/";
         Participants all = new Participants(toString(), prefix + "party/", parties, "parties");
-        try (Waiter waiter = new Waiter(parts, toString(), wait)) {
+        try (Waiter waiter = Waiter.blocking(parts.leases(), Waiter.Kind.RECIPE, toString(), wait)) {
             while (!new BarrierParty(parts, waiter, prefix, all).pass()) {
                 waiter.checkMayRejoin();
             }

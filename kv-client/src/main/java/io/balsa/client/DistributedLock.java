@@ -2,13 +2,13 @@ package io.balsa.client;
 
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.lock.LockAcquisition;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.recipe.Campaign;
 import io.balsa.client.internal.recipe.HolderWatch;
 import io.balsa.client.internal.recipe.StepDown;
 import io.balsa.client.internal.request.LockCalls;
-import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
 import java.time.Duration;
 import java.util.Objects;
@@ -76,8 +76,7 @@ public final class DistributedLock {
      * @throws IllegalArgumentException if the wait is negative
      */
     public Held acquire(Duration wait) {
-        return parts.calls()
-                .await("lock " + OneLine.of(lock.name()), () -> parts.locks().acquireBlocking(lock, checked(wait)));
+        return parts.locks().acquire(lock, checked(wait));
     }
 
     /**
@@ -88,7 +87,7 @@ public final class DistributedLock {
      * @throws IllegalArgumentException if the wait is negative
      */
     public CompletableFuture<Held> acquireAsync(Duration wait) {
-        return parts.locks().acquire(lock, checked(wait));
+        return parts.locks().acquireAsync(lock, checked(wait), LockAcquisition.Progress.IGNORED);
     }
 
     private static Duration checked(Duration wait) {

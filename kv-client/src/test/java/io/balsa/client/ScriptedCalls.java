@@ -16,6 +16,7 @@ import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.TimerThread;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,12 +27,16 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import jdk.management.VirtualThreadSchedulerMXBean;
 
 /** A client's call path on one thread. The test advances its clock, and responds to each request that it sends. */
 public final class ScriptedCalls implements AutoCloseable {
     static final Duration DEADLINE = Duration.ofSeconds(4);
     public static final String FIRST = "http://first:1";
     public static final String SECOND = "http://second:1";
+
+    private static final VirtualThreadSchedulerMXBean VIRTUAL_THREADS =
+            ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
 
     public final ManualClock clock = new ManualClock();
     public final Endpoints endpoints;
@@ -81,12 +86,22 @@ public final class ScriptedCalls implements AutoCloseable {
 
     public void advanceMillis(long millis) {
         for (long passed = 0; passed < millis; passed += 10) {
+            settle();
             clock.advance(Duration.ofMillis(10));
+        }
+    }
+
+    /** Waits until the virtual threads of asynchronous acquisitions have blocked again. */
+    private static void settle() {
+        while (VIRTUAL_THREADS.getQueuedVirtualThreadCount() > 0
+                || VIRTUAL_THREADS.getMountedVirtualThreadCount() > 0) {
+            Thread.yield();
         }
     }
 
     /** Returns the oldest request that the test has not seen, whose target must start with {@code target}. */
     public Sent next(String target) {
+        settle();
         Sent sent = Objects.requireNonNull(unseen.poll(), "no request was sent");
         assertThat(sent.target).startsWith(target);
         return sent;
@@ -102,6 +117,7 @@ public final class ScriptedCalls implements AutoCloseable {
 
     /** Returns all requests that the test has not seen. */
     public List<Sent> rest() {
+        settle();
         List<Sent> rest = List.copyOf(unseen);
         unseen.clear();
         return rest;

@@ -54,8 +54,8 @@ final class ClientBugs {
                                 "client.LockTest.cancelledInterruptedOrTimedOutWaiterLeavesTheQueue")
                         .by(
                                 "client/internal/lock/LockAcquisition.java",
-                                "leaveQueue(); // Cancelled, or out of time.",
-                                ""),
+                                "queued != null && !isHeld",
+                                "queued != null && !isHeld && !Thread.currentThread().isInterrupted()"),
                 tested(
                                 "a barrier opens without rechecking its parties",
                                 "70",

@@ -58,7 +58,7 @@ final class RecipeContractTest {
     /** The steps that fail. {@code -Dbalsa.steps=.*} adds calls, batching, routing and networking, and takes several minutes. */
     private static final String STEPS = System.getProperty(
             "balsa.steps",
-            "(Lease[sR]|RenewingLease|LockAcquisition|LeaderElection|Registration|WatchSession|RetryingListener|StepChain).*");
+            "(Lease[sR]|RenewingLease|Lock(s|Acq)|Waiter|Campaign|RegisteredKey|WatchSession|RetryingListener).*");
 
     /** The permissions that the documentation names. */
     private static final Role APP = Role.named("app")
@@ -439,18 +439,18 @@ final class RecipeContractTest {
     }
 
     private static void awaitWaiting(List<Caller> all) {
-        long registrations = all.stream()
-                .filter(caller -> caller.recipe == Recipe.REGISTRATION)
-                .count();
-        long lockWaits = all.stream()
-                .filter(caller ->
-                        Set.of(Recipe.LOCK, Recipe.ELECTION, Recipe.READ_LOCK).contains(caller.recipe))
-                .count();
-        // All registrations share a stream with the lock waits beyond the first four.
-        long sharing = Math.max(0, registrations + Math.max(0, lockWaits - 4) - 1);
-        long expected =
-                all.stream().filter(caller -> caller.recipe != Recipe.LEASE).count() - sharing;
+        long acquisitions = count(all, Recipe.LOCK, Recipe.READ_LOCK);
+        long polls = Math.min(4, acquisitions);
+        long own = count(all, Recipe.WATCH, Recipe.CACHE);
+        // All other waits share one stream, once their handoffs have ended.
+        long expected = polls + own + Math.min(1, all.size() - polls - own - count(all, Recipe.LEASE));
         RecipeServer.eventually(() -> all.stream().allMatch(Caller::isWaiting) && server.waiters() == expected);
+    }
+
+    private static long count(List<Caller> all, Recipe... recipes) {
+        return all.stream()
+                .filter(caller -> Set.of(recipes).contains(caller.recipe))
+                .count();
     }
 
     private void awaitNoThread(String pattern) {

@@ -104,9 +104,12 @@ public final class RecipeLifeCycle implements Callable<Boolean> {
 
     private void lock(BalsaClient client) {
         Runnable obstacle = peer.lock(name);
-        CompletableFuture<Held> queued = client.lock(name).ttl(TTL).acquireAsync(TIME_MAX);
         closeSoon(obstacle);
-        await("the lock is acquired", queued::isDone);
+        CompletableFuture<Held> queued;
+        do { // A fault may fail an acquisition, but must not make it hang.
+            queued = client.lock(name).ttl(TTL).acquireAsync(TIME_MAX);
+            await("the acquisition ends", queued::isDone);
+        } while (queued.isCompletedExceptionally() && !(queued.exceptionNow() instanceof BalsaException));
         renewAndLose(queued.join());
         peer.lock(name).run();
     }

@@ -5,6 +5,7 @@ import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.routing.ClusterSurvey;
 import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.support.CallbackThreads;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OutageWarnings;
 import io.balsa.client.internal.support.Supervisor;
@@ -26,12 +27,14 @@ public final class ClientParts implements AutoCloseable {
     public ClientParts(Calls calls) {
         this.calls = calls;
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
-        this.supervisor = new Supervisor(calls.clock(), threads);
+        CallbackThreads callbacks = new CallbackThreads(threads);
+        this.supervisor = new Supervisor(calls.clock(), callbacks);
         this.watches = new Watches(calls, threads, supervisor);
         this.sharedWatches = new SharedWatches(watches);
-        this.leases = new Leases(calls, calls.clock(), threads, calls.observers(), supervisor);
+        this.leases = new Leases(calls, calls.clock(), callbacks, calls.observers(), supervisor);
         this.locks = new Locks(calls, leases, sharedWatches);
         this.outageWarnings = new OutageWarnings(leases::nowNanos);
+        leases.onResponse(sharedWatches::responded);
         calls.onFenceRejected(leases::fenceRejected);
         Endpoints endpoints = calls.endpoints();
         endpoints.onLeftBehind(watches::leave);

@@ -1,125 +1,110 @@
 package io.balsa.client.internal.lease;
 
-import io.balsa.client.NotAppliedException;
 import io.balsa.client.UnknownOutcomeException;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.FailureCodes;
-import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.support.StepChain;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that yields a lease. Cancelling the result does not abort the request, because the response has the lease
- * ID that is needed to revoke the lease. The lease is renewed only if the caller receives it.
+ * A request that yields a lease. Its user sends it, waits for the response and claims the lease. Closing the request
+ * revokes a lease that was not claimed. That never aborts the call, because only its response has the lease ID.
  */
-public final class LeaseRequest<R, T> {
+public final class LeaseRequest<R> implements AutoCloseable {
     private final Leases leases;
     private final Call<R> call;
     private final Function<R, LeaseCalls.@Nullable Granted> granted;
-    private final BiFunction<R, RenewingLease, T> wrap;
-    private final Consumer<RenewingLease> discard;
+    private final @Nullable String lock;
+    private final @Nullable Duration undoTtl;
+    /** The lease counts from here, also if only a repetition of the request gets a response. */
     private final long requestedAtNanos;
-    private final StepChain steps;
-    private final CompletableFuture<T> result = new CompletableFuture<>();
+
     private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
-    private volatile @Nullable RenewingLease lease;
-    private volatile @Nullable Cluster grantor;
+    /** The cluster that has responded to the last call, or that was expected to. */
+    private volatile Cluster cluster;
+
+    /** The response to the last call, or null if none was sent, or if its lease is claimed. */
+    private @Nullable CompletableFuture<R> response;
+    /** The last unknown outcome of the calls before that one. */
+    private @Nullable Throwable unknown;
 
     /**
-     * Creates a request that has not started.
+     * Creates a request that has not been sent.
      *
-     * @param granted returns the lease in a response. If it has none, the request fails with {@code lock_held}
-     * @param discard disposes of a lease that arrives after a cancellation, or while the client is closing
+     * @param granted returns the lease in a response, if it has one
+     * @param lock the lock whose next acquisition waits for the release of the lease, or null
+     * @param undoTtl the TTL of the lease if an unknown outcome is undone, or null if that lease is left to expire
      */
     public LeaseRequest(
             Leases leases,
             Call<R> call,
             Function<R, LeaseCalls.@Nullable Granted> granted,
-            BiFunction<R, RenewingLease, T> wrap,
-            Consumer<RenewingLease> discard) {
+            @Nullable String lock,
+            @Nullable Duration undoTtl) {
         this.leases = leases;
         this.call = call;
         this.granted = granted;
-        this.wrap = wrap;
-        this.discard = discard;
+        this.lock = lock;
+        this.undoTtl = undoTtl;
         this.requestedAtNanos = leases.nowNanos();
-        this.steps = new StepChain(leases.supervisor(), this::recover);
+        this.cluster = leases.calls().cluster();
     }
 
-    /** Sends the request with {@code sender}, which determines the thread that completes the result. */
-    public CompletableFuture<T> start(Function<Call<R>, CompletableFuture<R>> sender) {
-        if (leases.lifecycle().isClosed()) {
-            return CompletableFuture.failedFuture(closed());
+    /** Creates a grant or a renewal, which is not undone. */
+    static LeaseRequest<LeaseCalls.Granted> of(Leases leases, Call<LeaseCalls.Granted> call) {
+        return new LeaseRequest<>(leases, call, granted -> granted, null, null);
+    }
+
+    /** Sends the request, or repeats it with its idempotency key after a failure. The result must not be cancelled. */
+    public CompletableFuture<R> send(Function<Call<R>, CompletableFuture<R>> sender) {
+        if (response != null && response.exceptionNow() instanceof UnknownOutcomeException failure) {
+            unknown = failure;
         }
-        leases.lifecycle().track(settled, () -> leases.runCallback(() -> result.completeExceptionally(closed())));
-        steps.start(() -> {
-            CompletableFuture<R> response = sender.apply(call.reportingCluster(cluster -> grantor = cluster));
-            var _ = response.whenComplete(steps.after(response, call.options().deadline(), this::responded));
-        });
-        return result;
+        cluster = leases.calls().cluster();
+        response = sender.apply(call.reportingCluster(grantor -> cluster = grantor));
+        return response;
     }
 
-    /** Like {@link #start}, for a lease that blocks other clients, and is therefore undone if the outcome is unknown. */
-    public CompletableFuture<T> startFor(
-            String lock, Cluster cluster, Duration ttl, Function<Call<R>, CompletableFuture<R>> sender) {
-        return start(request -> {
-            CompletableFuture<R> response = sender.apply(request);
-            var _ = response.whenComplete((_, failure) -> {
-                if (failure instanceof UnknownOutcomeException) {
-                    // A proxy may always reject this route, which the recipes can do without.
-                    boolean mayBeBlocked = call.operation().takesPermit() && FailureCodes.isFromProxy(failure);
-                    leases.releases().undo(mayBeBlocked ? null : lock, call, granted, cluster, ttl);
-                }
-            });
-            return response;
-        });
+    /** Returns the lease in the response. The caller must pass it to {@link Leases#startRenewing}. */
+    public RenewingLease claim() {
+        LeaseCalls.Granted found =
+                granted.apply(Objects.requireNonNull(response).resultNow());
+        RenewingLease lease = new RenewingLease(Objects.requireNonNull(found), cluster, requestedAtNanos, leases);
+        response = null;
+        return lock == null ? lease : lease.forLock(lock);
     }
 
-    private NotAppliedException closed() {
-        return Lifecycle.closed(call.operation().name());
+    /** Returns a future that completes once the request is closed, and any revocation has begun. */
+    public CompletableFuture<?> settled() {
+        return settled;
     }
 
-    private void responded(R response, @Nullable Throwable failure) {
-        LeaseCalls.Granted found = failure == null ? granted.apply(response) : null;
-        if (found == null) {
+    @Override
+    public void close() {
+        CompletableFuture<R> unclaimed = response;
+        response = null;
+        if (unclaimed == null || call.operation().isRenewal()) { // An adopted lease belongs to another client.
             settled.complete(true);
-            result.completeExceptionally(
-                    failure != null
-                            ? failure
-                            : new NotAppliedException(
-                                    "lock_held", call.operation().name() + ": not free"));
         } else {
-            RenewingLease kept = leases.startRenewing(found, Objects.requireNonNull(grantor), requestedAtNanos);
-            lease = kept;
-            T wrapped = wrap.apply(response, kept);
-            if (leases.lifecycle().isClosed() || !result.complete(wrapped)) {
-                discard.accept(kept);
-                result.completeExceptionally(closed());
-            }
+            leases.lifecycle().track(unclaimed.whenComplete(this::discard));
         }
-        settle();
     }
 
-    private void recover() {
-        String message = call.operation().name() + ": outcome unknown: the client failed internally";
-        result.completeExceptionally(new UnknownOutcomeException("no_answer", message));
-        RenewingLease kept = lease;
-        if (kept != null && result.isCompletedExceptionally()) {
-            discard.accept(kept);
+    private void discard(@Nullable R result, @Nullable Throwable failure) {
+        LeaseCalls.Granted lease = result == null ? null : granted.apply(result);
+        Throwable doubt = failure instanceof UnknownOutcomeException ? failure : unknown;
+        if (lease != null) {
+            var _ = leases.releases().release(lease.id(), cluster, lease.ttl(), lock, null);
+        } else if (failure != null && doubt != null && undoTtl != null) {
+            // A proxy may always reject this route, which the recipes can do without.
+            boolean mayBeBlocked = call.operation().takesPermit() && FailureCodes.isFromProxy(doubt);
+            leases.releases().undo(mayBeBlocked ? null : lock, call, granted, cluster, undoTtl);
         }
-        settle();
-    }
-
-    private void settle() {
         settled.complete(true);
-        steps.end();
     }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /** Grants and tracks the leases that a client renews. Thread-safe. */
 public final class Leases implements AutoCloseable {
@@ -40,6 +40,7 @@ public final class Leases implements AutoCloseable {
     private final LeaseRevoker releases;
     private final LossLog losses;
     private final Set<RenewingLease> renewing = ConcurrentHashMap.newKeySet();
+    private volatile LongConsumer responded = _ -> {};
     private volatile boolean releasesLocksOnClose;
 
     /** {@code threads} runs application callbacks, which may block. */
@@ -52,6 +53,10 @@ public final class Leases implements AutoCloseable {
         this.lifecycle = calls.lifecycle();
         this.releases = new LeaseRevoker(calls, timer, lifecycle);
         this.losses = new LossLog(timer, this::runCallback);
+    }
+
+    public Calls calls() {
+        return calls;
     }
 
     public Lifecycle lifecycle() {
@@ -80,45 +85,80 @@ public final class Leases implements AutoCloseable {
     }
 
     public Lease grant(Duration ttl, CallOptions options) {
-        return calls.await("lease", () -> grantRenewing(LeaseCalls.grant(ttl, options)));
+        return request("lease", LeaseCalls.grant(ttl, options));
     }
 
     public CompletableFuture<Lease> grantAsync(Duration ttl, CallOptions options) {
-        return this.<Lease>request(LeaseCalls.grant(ttl, options), this::asLease, Lease::close)
-                .start(calls::start);
-    }
-
-    /** Requests a lease on behalf of a blocking method. */
-    public CompletableFuture<RenewingLease> grantRenewing(Call<LeaseCalls.Granted> grant) {
-        return request(grant, this::asLease, Lease::close).start(calls::startBlocking);
-    }
-
-    /** Requests a lease without blocking, and without counting toward the limit on calls. */
-    public CompletableFuture<RenewingLease> grantInBackground(Call<LeaseCalls.Granted> grant) {
-        return request(grant, this::asLease, Lease::close).start(calls::startInternal);
+        return requestAsync(LeaseCalls.grant(ttl, options), Lease::close);
     }
 
     /** Starts renewing an existing lease. */
     public Lease adopt(long lease, CallOptions options) {
-        return calls.await("keepAlive " + lease, () -> adoption(lease, options).start(calls::startBlocking));
+        return request("keepAlive " + lease, LeaseCalls.keepAlive(lease, options));
     }
 
     public CompletableFuture<Lease> adoptAsync(long lease, CallOptions options) {
-        return adoption(lease, options).start(calls::start);
-    }
-
-    private LeaseRequest<LeaseCalls.Granted, Lease> adoption(long lease, CallOptions options) {
         // If the call is cancelled, only stop renewing: the lease belongs to another client.
-        return request(LeaseCalls.keepAlive(lease, options), this::asLease, RenewingLease::stopRenewing);
+        return requestAsync(LeaseCalls.keepAlive(lease, options), RenewingLease::stopRenewing);
     }
 
-    private RenewingLease asLease(RenewingLease lease) {
+    private Lease request(String name, Call<LeaseCalls.Granted> call) {
+        try (Waiter waiter = Waiter.blocking(this, Waiter.Kind.CALL, name, TimeLimit.FOREVER);
+                var request = LeaseRequest.of(this, call)) {
+            waiter.join(request.send(calls::startBlocking));
+            return startRenewing(asLease(request.claim()));
+        }
+    }
+
+    /** Completes its result on the callback executor, like any other call. It is one step, and so needs no thread. */
+    private CompletableFuture<Lease> requestAsync(Call<LeaseCalls.Granted> call, Consumer<RenewingLease> discard) {
+        if (lifecycle.isClosed()) {
+            return CompletableFuture.failedFuture(
+                    Lifecycle.closed(call.operation().name()));
+        }
+        CompletableFuture<Lease> result = new CompletableFuture<>();
+        Runnable failAsClosed = () ->
+                result.completeExceptionally(Lifecycle.closed(call.operation().name()));
+        CompletableFuture<Boolean> settled = new CompletableFuture<>();
+        var request = LeaseRequest.of(this, call);
+        var _ = request.send(calls::start)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        settled.complete(true);
+                        result.completeExceptionally(failure);
+                        return;
+                    }
+                    RenewingLease lease = startRenewing(asLease(request.claim()));
+                    if (lifecycle.isClosed() || !result.complete(lease)) {
+                        discard.accept(lease);
+                        failAsClosed.run();
+                    }
+                })
+                .whenComplete((_, internal) -> {
+                    settled.complete(true);
+                    if (internal != null) {
+                        result.completeExceptionally(internal);
+                    }
+                });
+        lifecycle.track(settled, () -> runCallback(failAsClosed));
+        return result;
+    }
+
+    /** Makes a lease that belongs to no lock report its loss. */
+    public RenewingLease asLease(RenewingLease lease) {
         return observed(LeaseLoss.Kind.LEASE, "", lease);
     }
 
-    private <T> LeaseRequest<LeaseCalls.Granted, T> request(
-            Call<LeaseCalls.Granted> call, Function<RenewingLease, T> wrap, Consumer<RenewingLease> unwanted) {
-        return new LeaseRequest<>(this, call, granted -> granted, (_, lease) -> wrap.apply(lease), unwanted);
+    /** Sets the listener that gets the time at which each successful renewal or recipe call was sent. It must not block. */
+    public void onResponse(LongConsumer listener) {
+        responded = listener;
+    }
+
+    /** Reports the success of a call that has just started to the listener of {@link #onResponse}. */
+    <T> CompletableFuture<T> timed(CompletableFuture<T> call) {
+        long sentAtNanos = timer.nanoTime();
+        var _ = call.thenRun(() -> responded.accept(sentAtNanos));
+        return call;
     }
 
     /**
@@ -211,9 +251,9 @@ public final class Leases implements AutoCloseable {
 
     public CompletableFuture<LeaseCalls.Granted> renew(
             long lease, Cluster grantor, Duration deadline, RetryPacer.Job job) {
-        return calls.startInternal(LeaseCalls.keepAlive(lease, calls.defaults().withDeadline(deadline))
-                .onlyIn(grantor)
-                .pacedBy(job));
+        Call<LeaseCalls.Granted> call =
+                LeaseCalls.keepAlive(lease, calls.defaults().withDeadline(deadline));
+        return timed(calls.startInternal(call.onlyIn(grantor).pacedBy(job)));
     }
 
     /** Sends these renewals in batches, which the servers combine into one log entry. */

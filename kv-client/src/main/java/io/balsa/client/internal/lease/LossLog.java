@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 
 /**
  * Logs the losses of locks, leaderships and leases. An outage causes many at once, so those that follow one with the same
@@ -22,6 +23,7 @@ import java.util.logging.Logger;
 final class LossLog {
     private static final Duration WINDOW = Duration.ofSeconds(1);
     private static final int NAMES_MAX = 10;
+    private static final Pattern LEASE_ID = Pattern.compile("\\b(keepAlive|lease) '?[0-9]+'?");
 
     private final Scheduler timer;
     private final Executor threads;
@@ -37,7 +39,8 @@ final class LossLog {
 
     void record(LeaseLoss loss) {
         String subject = loss.kind().name().toLowerCase(Locale.ROOT) + " " + OneLine.of(loss.name());
-        String cause = loss.reason().split(";", 2)[0]; // The last error follows, whose details vary.
+        // The last error follows the semicolon, and its details vary.
+        String cause = LEASE_ID.matcher(loss.reason().split(";", 2)[0]).replaceAll("$1");
         synchronized (this) {
             List<String> others = following.get(cause);
             if (others != null) {

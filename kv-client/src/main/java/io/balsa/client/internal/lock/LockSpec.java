@@ -2,7 +2,7 @@ package io.balsa.client.internal.lock;
 
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
-import io.balsa.client.internal.lease.LeaseRevoker;
+import io.balsa.client.internal.lease.LeaseRequest;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.request.LockCalls;
@@ -38,10 +38,12 @@ public record LockSpec(String name, Duration ttl, String value, boolean isShared
     }
 
     /** Builds the request for this lock. If it {@code queues}, a lock that is held yields a queue entry. */
-    Call<LockCalls.LockResponse> request(boolean queues, CallOptions options, Cluster cluster, LeaseRevoker releases) {
-        return LockCalls.acquire(name, ttl, value, queues, options, lease -> {
-            var _ = releases.release(lease.id(), cluster, lease.ttl(), null, null);
+    LeaseRequest<LockCalls.LockResponse> request(boolean queues, CallOptions options, Leases leases) {
+        Cluster cluster = leases.calls().cluster();
+        Call<LockCalls.LockResponse> call = LockCalls.acquire(name, ttl, value, queues, options, lease -> {
+            var _ = leases.releases().release(lease.id(), cluster, lease.ttl(), null, null);
         });
+        return new LeaseRequest<>(leases, call, LockCalls.LockResponse::lease, name, ttl);
     }
 
     @Override

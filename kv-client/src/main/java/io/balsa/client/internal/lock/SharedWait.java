@@ -1,93 +1,83 @@
 package io.balsa.client.internal.lock;
 
-import io.balsa.client.Consistency;
-import io.balsa.client.Holder;
-import io.balsa.client.KeyValue;
-import io.balsa.client.NotAppliedException;
-import io.balsa.client.internal.call.CallOptions;
-import io.balsa.client.internal.call.Calls;
-import io.balsa.client.internal.lease.RenewingLease;
-import io.balsa.client.internal.request.LockCalls;
-import io.balsa.client.internal.watch.SharedWatches;
+import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.watch.Subscription;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for the turn of a queue entry like a long poll, but on a watch that it shares with other waits. Thread-safe. */
+/**
+ * Waits for a change of a lock or of a prefix, on the client's shared stream. A long poll, which takes a connection,
+ * replaces the stream while that fails. It also serves the handoffs of an application's first few waits, for which it is
+ * faster than opening a stream.
+ */
 final class SharedWait implements AutoCloseable {
-    private final Calls calls;
-    private final String lock;
-    private final RenewingLease entry;
-    private final Subscription subscription;
-    private volatile @Nullable CompletableFuture<Boolean> current;
+    /** The longest wait of one long poll. */
+    static final Duration POLL_MAX = Duration.ofSeconds(20);
 
-    SharedWait(SharedWatches watches, Calls calls, String lock, RenewingLease entry) {
-        this.calls = calls;
-        this.lock = lock;
-        this.entry = entry;
-        this.subscription = watches.ofLock(lock, entry.id(), this::check);
+    private final Waiter waiter;
+    private final Supplier<Subscription> subscribe;
+    /** The budget from which this wait has taken a long poll, or null. */
+    private @Nullable Semaphore handoffs;
+
+    private @Nullable Subscription subscription;
+
+    /** {@code handoffs} limits the long polls that are no fallback, and is null if this wait must have none. */
+    SharedWait(Waiter waiter, @Nullable Semaphore handoffs, Supplier<Subscription> subscribe) {
+        this.waiter = waiter;
+        this.subscribe = subscribe;
+        this.handoffs = handoffs != null && handoffs.tryAcquire() ? handoffs : null;
     }
 
-    /** Returns false while the watch fails, so that only a long poll can tell. */
-    boolean isAvailable() {
-        return !subscription.isFailing();
+    boolean isHandoff() {
+        return handoffs != null;
     }
 
-    /**
-     * Returns a future that completes when the entry holds the lock. After {@code wait}, it ends as a long poll would.
-     * It is cancelled if the watch fails.
-     */
-    CompletableFuture<Boolean> await(Duration wait) {
-        CompletableFuture<Boolean> turn = new CompletableFuture<>();
-        current = turn;
-        Runnable disarm = calls.clock().arm(wait, () -> timeOut(turn));
-        var _ = turn.whenComplete((holds, failure) -> disarm.run());
-        check();
-        return turn;
-    }
-
-    private void check() {
-        CompletableFuture<Boolean> turn = current;
-        if (turn == null) {
-            return;
-        }
-        if (holder() == entry.id()) {
-            turn.complete(true);
-        } else if (!isAvailable()) {
-            turn.cancel(false);
+    /** Leaves the rest of this wait to the stream. */
+    void endHandoff() {
+        if (handoffs != null) {
+            handoffs.release();
+            handoffs = null;
         }
     }
 
-    /** Asks the servers, because the watch may be behind, or may not have noticed an outage yet. */
-    private void timeOut(CompletableFuture<Boolean> turn) {
-        CallOptions linearizable = calls.defaults().withConsistency(Consistency.LINEARIZABLE);
-        CompletableFuture<Optional<Holder>> read = Locks.emptyIfFree(
-                calls.startInternal(LockCalls.holder(lock, linearizable).onlyIn(entry.grantor())));
-        var _ = read.whenComplete((holder, failure) -> {
-            if (failure != null) {
-                turn.completeExceptionally(failure);
-            } else if (holder.isEmpty()) {
-                turn.completeExceptionally(new NotAppliedException("lease_not_found", "its queue entry was lost"));
-            } else if (holder.get().fence() == entry.id()) {
-                turn.complete(true);
-            } else {
-                String message =
-                        "the lock is held with fencing token " + holder.get().fence();
-                turn.completeExceptionally(new NotAppliedException("lock_held", message));
-            }
-        });
+    /** Returns whether the next step is {@link #poll}, rather than {@link #watch}. */
+    boolean mustPoll() {
+        if (subscription == null && !isHandoff()) {
+            subscription = subscribe.get();
+        }
+        return subscription == null || subscription.isFailing();
     }
 
-    private long holder() {
-        Subscription.Sighting last = subscription.last();
-        KeyValue holder = last == null ? null : last.entry();
-        return holder == null ? 0 : holder.lease();
+    /** Returns what the stream has last shown, or null if it has shown nothing. */
+    Subscription.@Nullable Sighting last() {
+        return subscription == null ? null : subscription.last();
+    }
+
+    /** Waits until the condition is true, the stream fails, or the time has passed. */
+    void watch(BooleanSupplier condition, Duration timeMax) {
+        waiter.await(() -> condition.getAsBoolean() || mustPoll(), timeMax);
+    }
+
+    /** Returns whether a long poll has ended. Cancels it once it is obsolete, the stream works, or the time has passed. */
+    boolean poll(CompletableFuture<?> poll, BooleanSupplier isObsolete, Duration timeMax) {
+        try {
+            waiter.wakeOn(poll);
+            waiter.await(() -> poll.isDone() || isObsolete.getAsBoolean() || !mustPoll(), timeMax);
+        } finally {
+            poll.cancel(false);
+        }
+        return !poll.isCancelled();
     }
 
     @Override
     public void close() {
-        subscription.close();
+        endHandoff();
+        if (subscription != null) {
+            subscription.close();
+        }
     }
 }

@@ -12,6 +12,8 @@ import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lease.Waiter;
+import io.balsa.client.internal.lock.PrefixWait;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.protocol.Problem;
@@ -102,9 +104,14 @@ public final class BarrierParty {
     }
 
     private boolean joinAndWait(Lease lease) {
-        try {
+        try (PrefixWait changes = parts.locks().prefixWait(prefix, lease, waiter, false)) {
             Key own = parties.add(waiter, calls.defaults().withLease(lease));
-            if (awaitOpen(own, lease, waiter) || (haveAllArrived && awaitConfirmations(own, lease))) {
+            if (awaitOpen(own, lease, changes, waiter.limit())) {
+                return true;
+            }
+            // Wait briefly beyond the time limit, so that the last party passes even if it allows no time to wait.
+            TimeLimit extension = parts.leases().limit(calls.lifecycle().cleanupTime());
+            if (haveAllArrived && awaitOpen(own, lease, changes, extension)) {
                 return true;
             }
             if (lease.isAlive()) {
@@ -121,25 +128,18 @@ public final class BarrierParty {
         return false;
     }
 
-    /** Returns true once the barrier is open, or false if the lease is lost or {@code changes} has timed out. */
-    private boolean awaitOpen(Key own, Lease lease, Waiter changes) {
+    /** Returns true once the barrier is open, or false if the lease is lost or the time has passed. */
+    private boolean awaitOpen(Key own, Lease lease, PrefixWait changes, TimeLimit time) {
         while (lease.isAlive()) {
+            long revision = changes.revision();
             if (isOpen(waiter::call) || confirmOrOpen(own, lease)) {
                 return true;
             }
-            if (!changes.awaitChange(prefix, lease)) {
+            if (!changes.awaitChange(revision, time)) {
                 break;
             }
         }
         return false;
-    }
-
-    /** Waits briefly beyond the time limit, so that the last party passes even if it allows no time to wait. */
-    private boolean awaitConfirmations(Key own, Lease lease) {
-        try (Waiter extension =
-                new Waiter(parts, parties.recipe(), calls.lifecycle().cleanupTime())) {
-            return awaitOpen(own, lease, extension);
-        }
     }
 
     private boolean isOpen(Requests requests) {

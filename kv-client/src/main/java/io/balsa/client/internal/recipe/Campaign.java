@@ -6,10 +6,10 @@ import io.balsa.client.Leadership;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.FailureCodes;
-import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.lock.HeldLock;
 import io.balsa.client.internal.lock.LockAcquisition;
 import io.balsa.client.internal.lock.LockSpec;
@@ -17,28 +17,25 @@ import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.LoggerNames;
 import io.balsa.client.internal.support.OneLine;
-import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.Tenure;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes part in an application's election, which has nothing to do with Raft's: it acquires the lock, runs the leader's
- * task, releases the lock, and starts again. Only a term has a running thread. It implements {@code LeaderElection}. Thread-safe.
- *
- * <p>Every event calls {@link #advance}, which derives the next action from the fields. The {@link Supervisor} calls it
- * too if an internal error has dropped an event.
+ * task, releases the lock, and starts again. That loop has a virtual thread, and each term a platform thread. It implements
+ * {@code LeaderElection}. Thread-safe.
  */
-public final class Campaign extends Supervisor.Task {
+public final class Campaign {
     private static final Logger LOG = Logger.getLogger(LoggerNames.ELECTION);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
     /** A shorter term is followed by the same pause as a failure, because each term costs the cluster two writes. */
@@ -53,31 +50,24 @@ public final class Campaign extends Supervisor.Task {
     private final RetryErrors errors;
     private final @Nullable HealthMonitor monitor;
     private final BackgroundLog log = new BackgroundLog();
-    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
-    /** Confined to the terms' threads, which run one after another. */
-    private boolean hasWarnedOfShortTerm;
+    /** Blocks the loop between two acquisitions, and is closed when the loop has ended. */
+    private final Waiter waiter;
 
-    // Guarded by this.
-    private boolean isClosed;
-    private boolean isHealthy;
-    private HealthMonitor.@Nullable Failure checkFailure;
+    // Confined to the loop and to the terms' threads, for which it waits.
+    private boolean hasWarnedOfShortTerm;
+    private boolean mustPause;
     /** The latest acquisition, which may have ended. */
     private @Nullable LockAcquisition latest;
-    /** The result of {@link #latest} until it is withdrawn, and then null. */
-    private @Nullable CompletableFuture<Held> acquisition;
-    /** The thread of the current term, or null between terms. */
+
+    // Guarded by this.
+    private boolean isHealthy;
+    private HealthMonitor.@Nullable Failure checkFailure;
+    /** The acquisition while it may be cancelled, otherwise null. */
+    private @Nullable LockAcquisition candidacy;
+    /** The thread of the latest term, which may have ended. */
     private @Nullable Thread thread;
-    /**
-     * The unstarted thread of the next term. A thread inherits its {@link InheritableThreadLocal}s when it is created, so
-     * the caller of the constructor creates the first, and each term's thread the next, before its task can change them.
-     */
-    private Thread nextThread;
     /** The lock while {@link #thread} runs {@link Leadership#lead} and may be interrupted, otherwise null. */
     private @Nullable HeldLock held;
-    /** The earliest time to join the queue, on the clock of the leases. */
-    private long rejoinAtNanos;
-    /** The supervisor's ticks since there has been something to do. */
-    private int overdueTicks;
 
     public Campaign(ClientParts parts, LockSpec lock, HealthMonitor.@Nullable Settings check, Leadership work) {
         this.leases = parts.leases();
@@ -94,27 +84,109 @@ public final class Campaign extends Supervisor.Task {
                 parts.outageWarnings(),
                 text -> leases.runCallback(
                         () -> log(Level.WARNING, "cannot join the election; retrying: " + text, null)));
-        this.nextThread = newTermThread();
         this.isHealthy = check == null;
-        this.rejoinAtNanos = leases.nowNanos();
         this.monitor = check == null
                 ? null
                 : new HealthMonitor(
                         check, leases.namedThreads("check", lock.name()), this::checkPassed, this::checkFailed);
-        leases.supervisor().add(this);
-        lifecycle.track(stopped, this::clientClosed);
-        if (monitor != null) {
-            monitor.start();
+        this.waiter = newWaiter();
+        try {
+            // This thread inherits the caller's InheritableThreadLocals, and passes them on to each term's thread.
+            leases.namedThreads("candidate", lock.name()).startVirtual(this::run);
+            if (monitor != null) {
+                // A running leader task is stopped elsewhere during the client's shutdown.
+                lifecycle.track(waiter.done(), monitor::close);
+                monitor.start();
+            }
+        } catch (RuntimeException | Error noThread) {
+            waiter.cancel();
+            waiter.close();
+            throw noThread;
         }
-        advance();
     }
 
-    /** Stops the health check. A running leader task is stopped elsewhere during the client's shutdown. */
-    private void clientClosed() {
-        if (monitor != null) {
-            monitor.close();
+    private Waiter newWaiter() {
+        return new Waiter(leases, Waiter.Kind.BACKGROUND, "lock " + OneLine.of(lock.name()), TimeLimit.FOREVER);
+    }
+
+    private void run() {
+        try (waiter) {
+            waiter.repeat(this::campaign);
         }
-        advance();
+    }
+
+    /** Joins the election, and leads for one term. */
+    private void campaign() {
+        if (mustPause) {
+            waiter.sleep(PAUSE_AFTER_FAILURE);
+            mustPause = false;
+        }
+        waiter.await(this::mayLead, TimeLimit.FOREVER);
+        try (HeldLock won = awaitLock()) {
+            if (won != null) {
+                runTerm(won);
+            }
+        }
+    }
+
+    /** Returns the lock, or null if the candidate has withdrawn or was rejected. */
+    private @Nullable HeldLock awaitLock() {
+        try (Waiter turn = newWaiter();
+                LockAcquisition acquisition = locks.acquisition(lock, turn, errors)) {
+            latest = acquisition;
+            setCandidacy(acquisition);
+            return acquisition.acquire();
+        } catch (CancellationException withdrawn) {
+            errors.clear();
+        } catch (BalsaException rejection) {
+            waiter.check();
+            errors.rejected(rejection);
+            mustPause = true;
+        } finally {
+            setCandidacy(null);
+        }
+        return null;
+    }
+
+    private synchronized void setCandidacy(@Nullable LockAcquisition acquisition) {
+        candidacy = acquisition;
+        withdrawUnlessItMayLead();
+    }
+
+    private synchronized void withdrawUnlessItMayLead() {
+        if (candidacy != null && !mayLead()) {
+            candidacy.cancel();
+        }
+    }
+
+    private synchronized boolean mayLead() {
+        return isHealthy && !waiter.isStopped();
+    }
+
+    /** Runs the task on a new thread, and waits for its end, because only then may the lock be released. */
+    private void runTerm(HeldLock won) {
+        Thread term = leases.namedThreads("leader", lock.name()).newThread(() -> {
+            try {
+                lead(won);
+            } catch (RuntimeException | Error internal) {
+                mustPause = true;
+                leases.supervisor().report(internal);
+            }
+        });
+        synchronized (this) {
+            thread = term;
+            term.start();
+        }
+        while (term.isAlive()) {
+            try {
+                term.join();
+            } catch (InterruptedException | OutOfMemoryError retried) {
+                // The task is still running.
+            }
+        }
+        synchronized (this) {
+            held = null;
+        }
     }
 
     private void log(Level level, String text, @Nullable Throwable failure) {
@@ -145,150 +217,12 @@ public final class Campaign extends Supervisor.Task {
         boolean hasChanged = (checkFailure == null) != (failure == null);
         checkFailure = failure;
         isHealthy = failure == null;
-        advance();
-        return hasChanged && !isClosed();
-    }
-
-    /** Takes the next action, if there is one. Never throws. */
-    private synchronized void advance() {
-        try {
-            if (thread == null) {
-                act();
-            }
-        } catch (Throwable internal) {
-            pause();
-            leases.supervisor().report(internal);
-        }
-    }
-
-    // Guarded by this.
-    private void act() {
-        CompletableFuture<Held> joined = acquisition;
-        if (isClosed() || !isHealthy) {
-            leave();
-        } else if (joined == null && !isPaused()) {
-            LockAcquisition next = locks.acquireLeadership(lock, errors);
-            latest = next;
-            acquisition = next.result();
-            var _ = next.result().whenComplete((won, failure) -> advance());
-        } else if (joined != null && joined.isCompletedExceptionally()) {
-            rejected(joined.handle((_, failure) -> failure).resultNow());
-        } else if (joined != null && joined.isDone()) {
-            startTerm();
-        }
-    }
-
-    // Guarded by this.
-    private void leave() {
-        CompletableFuture<Held> joined = acquisition;
-        if (checkFailure != null
-                && joined != null
-                && joined.exceptionally(failure -> null).getNow(null) instanceof HeldLock won) {
-            won.explain(Tenure.Cause.CHECK_FAILED, checkFailure.summary());
-        }
-        withdraw();
-        if (!isClosed()) {
+        withdrawUnlessItMayLead();
+        if (!isHealthy) {
             errors.clear();
-            return;
         }
-        if (monitor != null) {
-            monitor.close();
-        }
-        stopped.complete(true);
-        leases.supervisor().remove(this);
-    }
-
-    // Guarded by this.
-    private void rejected(Throwable failure) {
-        withdraw();
-        pause();
-        if (failure instanceof BalsaException rejection) {
-            errors.rejected(rejection);
-        } else {
-            leases.runCallback(() -> log(Level.WARNING, "the candidate failed; rejoining the election", failure));
-        }
-    }
-
-    // Guarded by this.
-    private void startTerm() {
-        try {
-            nextThread.start();
-            thread = nextThread;
-        } catch (RuntimeException | Error noThread) {
-            withdraw(); // Another candidate may be able to lead.
-            throw noThread;
-        }
-    }
-
-    private Thread newTermThread() {
-        return leases.namedThreads("leader", lock.name()).newThread(this::runTerm);
-    }
-
-    /** Creates the next term's thread, unless this term's thread has done so already. */
-    private synchronized void prepareNextTerm() {
-        if (nextThread == thread) {
-            nextThread = newTermThread();
-        }
-    }
-
-    /** Releases the queue entry or the leadership, if there is one. */
-    private synchronized void withdraw() {
-        CompletableFuture<Held> joined = acquisition;
-        if (joined != null) {
-            Futures.discard(joined);
-            acquisition = null;
-        }
-    }
-
-    @Override
-    protected synchronized void repair(long nowNanos) {
-        CompletableFuture<Held> joined = acquisition;
-        boolean mayJoin = isHealthy && !isClosed();
-        boolean hasWork = joined == null ? isClosed() || (mayJoin && !isPaused()) : joined.isDone() || !mayJoin;
-        overdueTicks = thread == null && hasWork ? overdueTicks + 1 : 0;
-        if (overdueTicks % 10 == 1) {
-            leases.supervisor().execute(this::advance);
-        }
-    }
-
-    /** Runs the task once. Survives any failure, including one in the error handling. */
-    private void runTerm() {
-        try {
-            prepareNextTerm();
-            lead(wonLock());
-        } catch (Throwable failure) {
-            pause();
-            leases.supervisor().report(failure);
-        }
-        while (!endTerm()) {
-            LockSupport.parkNanos(Supervisor.TICK_NANOS);
-        }
-    }
-
-    /** Returns the lock of the current term. Nothing withdraws its acquisition while the term has a thread. */
-    private synchronized HeldLock wonLock() {
-        return (HeldLock) Objects.requireNonNull(acquisition).resultNow();
-    }
-
-    /** Returns false if that has failed, probably for lack of memory. */
-    private boolean endTerm() {
-        try {
-            synchronized (this) {
-                held = null;
-                withdraw();
-                prepareNextTerm();
-            }
-            if (isClosed()) {
-                log.flush();
-            }
-        } catch (Throwable failure) {
-            return false;
-        }
-        synchronized (this) {
-            thread = null;
-            advance();
-        }
-        return true;
+        waiter.wake();
+        return hasChanged && !waiter.isStopped();
     }
 
     private void lead(HeldLock won) {
@@ -298,8 +232,8 @@ public final class Campaign extends Supervisor.Task {
             if (checkFailure != null) {
                 won.explain(Tenure.Cause.CHECK_FAILED, checkFailure.summary());
             }
-            // A withdrawal that failed halfway may have closed the lock, which then never interrupts the task.
-            if (isClosed() || !isHealthy || !won.isAlive()) {
+            // A withdrawal may have closed the lock, which then never interrupts the task.
+            if (!mayLead() || !won.isAlive()) {
                 return;
             }
             held = won;
@@ -329,8 +263,8 @@ public final class Campaign extends Supervisor.Task {
         won.close();
         if (failure != null && !(wasStopped && isCausedByStop(failure))) {
             log(Level.WARNING, "the leader's task failed; resigning leadership", failure);
-            pause(); // Lets other candidates go first, and avoids flooding the log.
-        } else if (wasShort && !isClosed()) {
+            mustPause = true; // Lets other candidates go first, and avoids flooding the log.
+        } else if (wasShort && !waiter.isStopped()) {
             if (!hasWarnedOfShortTerm && !wasStopped) {
                 hasWarnedOfShortTerm = true;
                 log(
@@ -339,7 +273,10 @@ public final class Campaign extends Supervisor.Task {
                                 + " To stay the leader, keep the task running while held.isAlive()",
                         null);
             }
-            pause();
+            mustPause = true;
+        }
+        if (waiter.isStopped()) {
+            log.flush();
         }
     }
 
@@ -360,20 +297,6 @@ public final class Campaign extends Supervisor.Task {
         Throwable cause = isWrapped ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
         return FailureCodes.code(cause).equals("interrupted")
                 || (lifecycle.isClosed() && FailureCodes.isCausedByClose(cause));
-    }
-
-    private synchronized boolean isClosed() {
-        return isClosed || lifecycle.isClosed();
-    }
-
-    /** Delays the next attempt to join. The supervisor ends the pause. Does not allocate. */
-    private synchronized void pause() {
-        rejoinAtNanos = leases.nowNanos() + PAUSE_AFTER_FAILURE.toNanos();
-    }
-
-    // Guarded by this.
-    private boolean isPaused() {
-        return leases.nowNanos() - rejoinAtNanos < 0;
     }
 
     public boolean isLeader() {
@@ -407,11 +330,13 @@ public final class Campaign extends Supervisor.Task {
     /** Leaves the election, and waits for the task and the release, unless the task itself calls this method. */
     public void close() {
         Thread term;
-        LockAcquisition last;
+        if (monitor != null) {
+            monitor.close();
+        }
         synchronized (this) {
-            isClosed = true;
+            waiter.cancel();
+            withdrawUnlessItMayLead();
             term = thread;
-            last = latest;
             if (held != null) {
                 held.beginResigning();
             }
@@ -421,7 +346,6 @@ public final class Campaign extends Supervisor.Task {
             if (held != null && term != null) {
                 term.interrupt();
             }
-            advance();
         }
         try {
             if (term != null) {
@@ -430,8 +354,9 @@ public final class Campaign extends Supervisor.Task {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        if (last != null && !Thread.currentThread().isInterrupted()) {
-            calls.awaitRelease(last.released());
+        if (!Thread.currentThread().isInterrupted()) {
+            calls.awaitRelease(waiter.done()
+                    .thenCompose(_ -> latest == null ? CompletableFuture.completedFuture(true) : latest.released()));
         }
         log.flush();
     }

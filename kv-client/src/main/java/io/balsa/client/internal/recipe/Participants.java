@@ -7,6 +7,7 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Page;
 import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.protocol.TxnComparison;
 import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.TxnCalls;

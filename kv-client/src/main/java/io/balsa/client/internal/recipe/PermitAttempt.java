@@ -4,8 +4,6 @@ import io.balsa.client.AppendResult;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Held;
 import io.balsa.client.Key;
-import io.balsa.client.Lease;
-import io.balsa.client.LeaseLoss;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
@@ -14,6 +12,7 @@ import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.lease.LeaseRequest;
 import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.lock.HeldLock;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.protocol.Lifetime;
@@ -29,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,12 +110,10 @@ final class PermitAttempt {
     private @Nullable Permit request(Waiter waiter) {
         try {
             // A timeout with an unknown outcome may also be due to a proxy that rejects the route.
-            return waiter.retry(this::call, this::send, NotAppliedException.class::isInstance);
+            return waiter.retry(() -> send(waiter), NotAppliedException.class::isInstance)
+                    .orElse(null);
         } catch (BalsaException failure) {
             boolean isRefusal = failure instanceof NotAppliedException;
-            if (isRefusal && failure.code().equals("lock_held")) {
-                return null;
-            }
             if (FailureCodes.isFromProxy(failure)) {
                 features.markMissing(null, Feature.TRANSACTIONS); // If it was applied after all, it is being undone.
             } else if (!(isRefusal ? CANNOT_RUN.contains(failure.code()) : FailureCodes.isTransient(failure))) {
@@ -141,9 +137,10 @@ final class PermitAttempt {
         return succeeded ? Optional.of((AppendResult) results.getLast()) : Optional.empty();
     }
 
-    private CompletableFuture<Permit> send(Call<Optional<AppendResult>> call) {
-        return new LeaseRequest<>(parts.leases(), call, this::leaseOf, this::hold, Lease::close)
-                .startFor(lock.name(), parts.calls().cluster(), lock.ttl(), parts.calls()::startBlocking);
+    private Optional<Permit> send(Waiter waiter) {
+        try (var request = new LeaseRequest<>(parts.leases(), call(), this::leaseOf, lock.name(), lock.ttl())) {
+            return waiter.join(request.send(waiter::start)).map(appended -> hold(appended, request.claim()));
+        }
     }
 
     private LeaseCalls.@Nullable Granted leaseOf(Optional<AppendResult> appended) {
@@ -151,12 +148,12 @@ final class PermitAttempt {
                 .orElse(null);
     }
 
-    private Permit hold(Optional<AppendResult> appended, RenewingLease lease) {
+    private Permit hold(AppendResult appended, RenewingLease lease) {
         if (entry != null) {
             entry.markGone();
             entry.close();
         }
-        RenewingLease observed = parts.leases().observed(LeaseLoss.Kind.LEASE, "", lease.forLock(lock.name()));
-        return new HeldPermit(appended.orElseThrow().key(), observed);
+        return new HeldPermit(
+                appended.key(), parts.leases().startRenewing(parts.leases().asLease(lease)));
     }
 }

@@ -9,11 +9,13 @@ import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lease.Waiter;
+import io.balsa.client.internal.lock.LockAcquisition;
 import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +35,7 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
 
     /** Repeats the pass until it succeeds. A caller that loses its queue entry or lease rejoins the queue. */
     <T> T acquire(Duration wait, Pass<T> pass) {
-        try (Waiter waiter = new Waiter(parts, permits.recipe(), wait)) {
+        try (Waiter waiter = Waiter.blocking(parts.leases(), Waiter.Kind.RECIPE, permits.recipe(), wait)) {
             while (true) {
                 try {
                     T acquired = pass.run(waiter);
@@ -55,35 +57,39 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
         waiter.get(parts.leases().releases().pending(lock.name()));
     }
 
+    /** Creates the acquisition of the queue's lock, which the caller must close. */
+    LockAcquisition join(Waiter waiter, LockSpec spec) {
+        return parts.locks().acquisition(spec, waiter, LockAcquisition.Progress.IGNORED);
+    }
+
     /**
      * Waits until the caller is at the head of the queue. The caller's timeout is meant only for the case that no
      * permit is available. This method therefore keeps waiting after the timeout while the queue is advancing.
      *
      * @param checkAvailable gets the head repeatedly after the timeout, and throws if no permit is available
      */
-    Held awaitHead(Waiter waiter, CompletableFuture<Held> queued, Consumer<Optional<Holder>> checkAvailable) {
-        waiter.wakeOn(queued);
-        waiter.await(queued::isDone, waiter.limit().left());
+    Held awaitHead(Waiter waiter, LockAcquisition queued, Consumer<Optional<Holder>> checkAvailable) {
+        Held held = queued.awaitTurn(waiter.limit());
         long head = -1;
         TimeLimit stalled = parts.leases().limit(parts.calls().defaults().deadline());
         Duration pause = POLL_MIN;
-        while (!queued.isDone()) {
+        while (held == null) {
             Optional<Holder> first = head(waiter);
             checkAvailable.accept(first);
             long current = first.map(Holder::fence).orElse(0L);
             if (current > head) {
                 head = current;
                 stalled = parts.leases().limit(parts.calls().defaults().deadline());
-            } else if (stalled.isExpired() && !queued.isDone()) {
+            } else if (stalled.isExpired()) {
                 throw new NotAppliedException(
                         "lock_held",
                         permits.recipe() + ": no permit within " + waiter.limit()
                                 + ": an earlier waiter blocks the queue");
             }
-            waiter.await(queued::isDone, TimeLimit.min(pause, stalled.left()));
+            held = queued.awaitTurn(parts.leases().limit(TimeLimit.min(pause, stalled.left())));
             pause = TimeLimit.min(pause.multipliedBy(2), POLL_MAX);
         }
-        return waiter.get(queued);
+        return held;
     }
 
     /** Grants the lease for {@link #take}. The caller must close it unless it calls that method. */
@@ -92,7 +98,7 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
     }
 
     Optional<Holder> head(Waiter waiter) {
-        return waiter.holder(lock.name());
+        return Locks.holder(lock.name(), waiter);
     }
 
     /**

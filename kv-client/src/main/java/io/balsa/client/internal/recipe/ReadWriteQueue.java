@@ -6,14 +6,14 @@ import io.balsa.client.Key;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
-import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lease.Waiter;
+import io.balsa.client.internal.lock.LockAcquisition;
 import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.lock.PrefixWait;
 import io.balsa.client.internal.support.OneLine;
-import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Grants a read-write lock: a reader takes a permit, and a writer stays at the head of the queue. Immutable. */
@@ -67,15 +67,12 @@ public final class ReadWriteQueue {
         if (!direct.isSupported()) {
             return passHead(waiter);
         }
-        CompletableFuture<Held> queued = join(waiter, queueLock.shared());
-        try {
-            PermitAttempt inTurn = PermitAttempt.shared(queue, awaitTurn(waiter, queued), READER);
+        try (Held entry = awaitTurn(waiter, queueLock.shared())) {
+            PermitAttempt inTurn = PermitAttempt.shared(queue, entry, READER);
             permit = inTurn.run(waiter);
             if (inTurn.isSupported()) {
                 return permit;
             }
-        } finally {
-            Futures.discard(queued);
         }
         return passHead(waiter);
     }
@@ -83,49 +80,40 @@ public final class ReadWriteQueue {
     /** Takes a permit without a {@link PermitAttempt}. Readers then pass the head one at a time, so each gets its lease first. */
     private @Nullable Permit passHead(Waiter waiter) {
         RenewingLease lease = queue.lease(waiter);
-        try {
-            CompletableFuture<Held> queued = join(waiter, queueLock);
-            try {
-                return queue.take(waiter, awaitTurn(waiter, queued), lease);
-            } finally {
-                Futures.discard(queued);
-            }
+        try (Held first = awaitTurn(waiter, queueLock)) {
+            return queue.take(waiter, first, lease);
         } catch (RuntimeException | Error failure) {
             lease.close();
             throw failure;
         }
     }
 
-    private CompletableFuture<Held> join(Waiter waiter, LockSpec lock) {
-        if (waiter.limit().isExpired()) {
-            queue.awaitOwnReleases(waiter);
+    private Held awaitTurn(Waiter waiter, LockSpec lock) {
+        try (LockAcquisition queued = queue.join(waiter, lock.withValue(READER))) {
+            return queue.awaitHead(waiter, queued, head -> {
+                if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
+                    throw timedOut(waiter, "a writer holds it or is waiting for it");
+                }
+            });
         }
-        return parts.locks().acquireBlocking(lock.withValue(READER), TimeLimit.FOREVER);
-    }
-
-    private Held awaitTurn(Waiter waiter, CompletableFuture<Held> queued) {
-        return queue.awaitHead(waiter, queued, head -> {
-            if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
-                throw timedOut(waiter, "a writer holds it or is waiting for it");
-            }
-        });
     }
 
     private @Nullable Held queueToWrite(Waiter waiter) {
         queue.awaitOwnReleases(waiter);
-        Held first = waiter.get(parts.locks()
-                .acquireBlocking(queueLock.withValue(WRITER), waiter.limit().left()));
+        Held first;
+        try (LockAcquisition queued = queue.join(waiter, queueLock.withValue(WRITER))) {
+            first = queued.acquire();
+        }
         boolean isAcquired = false;
-        try {
-            waiter.wakeOn(first.lost());
+        try (PrefixWait changes = parts.locks().prefixWait(readers.prefix(), first, waiter, true)) {
             boolean hasWaited = false;
-            long revision = waiter.revision();
+            long revision = changes.revision();
             while (first.isAlive() && readers.areComplete(waiter)) {
-                if (!waiter.awaitChangeAfter(revision, readers.prefix(), first)) {
+                if (!changes.awaitChange(revision, waiter.limit())) {
                     throw timedOut(waiter, "readers hold it");
                 }
                 hasWaited = true;
-                revision = waiter.revision();
+                revision = changes.revision();
             }
             // The client would otherwise notice a revocation during the wait only at its next renewal.
             boolean isHead = !hasWaited || queue.head(waiter).map(Holder::fence).orElse(0L) == first.fence();

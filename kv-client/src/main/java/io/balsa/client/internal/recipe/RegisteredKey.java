@@ -3,42 +3,38 @@ package io.balsa.client.internal.recipe;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.PreconditionFailedException;
 import io.balsa.client.PutResult;
 import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
-import io.balsa.client.internal.call.FailureCodes;
-import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.call.Lifecycle;
+import io.balsa.client.internal.lease.LeaseRequest;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
+import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.protocol.Precondition;
 import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.LeaseCalls;
-import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.LoggerNames;
 import io.balsa.client.internal.support.OneLine;
-import io.balsa.client.internal.support.StepChain;
 import io.balsa.client.internal.support.TimeLimit;
 import io.balsa.client.internal.watch.Subscription;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a key present: it follows the key on a shared watch, and writes it with a resumable lease whenever it is missing. It
- * implements {@code Registration}. One {@link #step} runs at a time, and sends a request or waits for {@link #wake}.
- * Thread-safe.
+ * implements {@code Registration}. A virtual thread repeats {@link #maintain}. Thread-safe.
  */
 public final class RegisteredKey {
     private static final Logger LOG = Logger.getLogger(LoggerNames.REGISTRATION);
@@ -46,8 +42,6 @@ public final class RegisteredKey {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     /** While the watch fails, a conditional write tests the key this often. It needs no further permission. */
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
-    /** The longest wait for the pacer's turn, in case an internal error has dropped it. */
-    private static final Duration RETRY_MAX = Duration.ofSeconds(30);
 
     /**
      * What is known of the key.
@@ -64,36 +58,27 @@ public final class RegisteredKey {
         static final State ASSUMED_ABSENT = new State(-1, 0, 0, null);
     }
 
-    /** A write, which is repeated with its idempotency key through an outage. */
-    private record Write(Call<PutResult> call, ByteBuffer value, State before) {}
-
     private final Calls calls;
     private final Leases leases;
     private final Key key;
     private final Duration ttl;
     private final BackgroundLog log = new BackgroundLog();
     private final RetryErrors errors;
-    private final RetryPacer.Job job;
-    private final StepChain steps;
+    private final Waiter waiter;
     private final Subscription watch;
-    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
 
-    private volatile boolean isClosed;
     /** The value to publish. Each update has its own buffer. */
     private volatile ByteBuffer value;
 
     private volatile @Nullable RenewingLease lease;
-    private volatile CompletableFuture<Boolean> news = new CompletableFuture<>();
+    /** Whether anything may have changed since the loop last looked. */
+    private volatile boolean hasNews;
     /** What the responses to the writes with this lease have shown. */
     private volatile State responded = State.ASSUMED_ABSENT;
     /** Whether the last write has failed, so that only a working watch can confirm the key. */
     private volatile boolean isUntested;
-    /** Delays every request after a failure; otherwise null. */
-    private volatile @Nullable TimeLimit backoff;
 
-    // Confined to the steps.
-    private @Nullable CompletableFuture<RenewingLease> grant;
-    private @Nullable Write write;
+    // Confined to the loop.
     /** The last value that this registration has written with its lease, or null. */
     private @Nullable ByteBuffer written;
 
@@ -112,13 +97,18 @@ public final class RegisteredKey {
         this.value = ByteBuffer.wrap(value);
         this.ttl = ttl;
         this.errors = new RetryErrors(leases::nowNanos, parts.outageWarnings(), this::warn);
-        this.job = leases.newJob();
         this.pause = leases.limit(Duration.ZERO);
         this.nextProbe = pause;
-        this.steps = new StepChain(leases.supervisor(), this::step);
+        this.waiter = new Waiter(leases, Waiter.Kind.BACKGROUND, toString(), TimeLimit.FOREVER);
         this.watch = parts.sharedWatches().ofKey(key, this::wake);
-        leases.lifecycle().track(stopped, this::stop);
-        steps.start(this::step);
+        leases.lifecycle().track(waiter.done(), this::stop);
+        try {
+            leases.namedThreads("registration", key.toString()).startVirtual(this::run);
+        } catch (RuntimeException | Error noThread) {
+            waiter.cancel();
+            run(); // Only cleans up.
+            throw noThread;
+        }
     }
 
     private void warn(String text) {
@@ -126,43 +116,46 @@ public final class RegisteredKey {
     }
 
     private void wake() {
-        news.complete(true);
+        hasNews = true;
+        waiter.wake();
     }
 
-    /** Starts the next request, or waits. It also continues after an internal error, wherever that has occurred. */
-    private void step() {
-        CompletableFuture<Boolean> next = new CompletableFuture<>();
-        news = next;
-        if (isClosed) {
-            finish();
-            return;
-        }
-        TimeLimit failed = backoff;
-        Duration wait = failed != null && !failed.isExpired() ? failed.left() : act();
-        if (wait != null) {
-            Runnable disarm = wait.equals(TimeLimit.FOREVER) ? () -> {} : leases.schedule(wait, this::wake);
-            var _ = next.whenComplete(steps.after(next, wait, (woken, never) -> {
-                disarm.run();
-                step();
-            }));
+    private void run() {
+        try (waiter;
+                watch) {
+            waiter.repeat(this::maintain);
+            stop(); // A lease may have arrived meanwhile.
         }
     }
 
-    /** Returns how long to wait for news, or null if it has started a request. */
-    private @Nullable Duration act() {
+    /** Sends the request that is due, or waits for news. */
+    private void maintain() {
+        hasNews = false;
         RenewingLease own = lease;
-        if (own == null || own.hasEnded()) {
-            if (own != null) {
+        try {
+            if (own == null) {
+                waiter.sleep(pause.left());
+                grant();
+            } else if (own.hasEnded()) {
                 forget(own);
+            } else {
+                Duration idle = own.isAlive() ? writeIfDue(own) : TimeLimit.FOREVER;
+                waiter.await(() -> hasNews, idle);
             }
-            return pause.isExpired() ? grant() : pause.left();
+        } catch (BalsaException rejection) {
+            waiter.check();
+            isUntested = true;
+            if (own != null && rejection.code().equals("lease_not_found")) {
+                own.lose(String.valueOf(rejection.getMessage()));
+            } else {
+                errors.retrying(rejection);
+            }
+            waiter.sleep(PAUSE);
         }
-        if (!own.isAlive()) {
-            return TimeLimit.FOREVER;
-        }
-        if (write != null) {
-            return send(own, write);
-        }
+    }
+
+    /** Returns how long to wait for news. */
+    private Duration writeIfDue(RenewingLease own) {
         State state = state();
         ByteBuffer wanted = value;
         boolean isPredecessor =
@@ -215,107 +208,66 @@ public final class RegisteredKey {
                 ? new State(state.revision + 1, 0, 0, null)
                 : State.ASSUMED_ABSENT;
         mayTakeOver |= isReplaced;
-        write = null;
         written = null;
         lease = null;
     }
 
-    private @Nullable Duration grant() {
-        if (grant != null) {
-            Futures.discard(grant); // An internal error has dropped its result, or its lease has ended.
+    /** Repeats one request through an outage, so that it leaves no other lease. A renewal revives a lease that comes late. */
+    private void grant() {
+        try (var request = new LeaseRequest<>(leases, LeaseCalls.grant(ttl, calls.defaults()), it -> it, null, ttl)) {
+            waiter.retry(() -> waiter.join(request.send(waiter::start)), this::retrying);
+            RenewingLease own = leases.asLease(request.claim()).makeResumable(failure -> {
+                if (failure instanceof BalsaException error) {
+                    errors.retrying(error);
+                }
+                wake();
+            });
+            var _ = own.lost().thenRun(this::wake);
+            lease = leases.startRenewing(own);
         }
-        // Each call has a new idempotency key. It must not get an earlier lease, whose age it would not know.
-        Call<LeaseCalls.Granted> call = LeaseCalls.grant(ttl, calls.defaults());
-        CompletableFuture<RenewingLease> response = leases.grantInBackground(call.pacedInBackoff(job));
-        grant = response;
-        return await(response, call, this::granted);
     }
 
-    private void granted(RenewingLease own) {
-        own.makeResumable(failure -> {
-            if (failure instanceof BalsaException error) {
-                errors.retrying(error);
-            }
-            wake();
-        });
-        var _ = own.lost().thenRun(this::wake);
-        lease = own;
-    }
-
-    private @Nullable Duration write(RenewingLease own, ByteBuffer wanted, State before, Precondition condition) {
+    /** Repeats a write with its idempotency key through an outage. Returns zero, because the next step is due. */
+    private Duration write(RenewingLease own, ByteBuffer wanted, State before, Precondition condition) {
         CallOptions options = calls.defaults().withLease(own).withIdempotencyKey();
         byte[] bytes = new byte[wanted.remaining()];
         wanted.get(0, bytes);
-        Call<PutResult> call = KeyCalls.put("register", key, bytes, condition, options);
-        Write next = new Write(call.usingSession(false).onlyIn(own.grantor()), wanted, before);
-        write = next;
-        return send(own, next);
-    }
-
-    private @Nullable Duration send(RenewingLease own, Write sent) {
-        return await(calls.startInternal(sent.call.pacedInBackoff(job)), sent.call, result -> {
-            written = sent.value;
+        Call<PutResult> call = KeyCalls.put("register", key, bytes, condition, options)
+                .usingSession(false)
+                .onlyIn(own.grantor());
+        try {
+            long revision = waiter.retry(() -> send(own, call), this::retrying).modRevision();
+            written = wanted;
             mayTakeOver = false;
             pause = leases.limit(PAUSE);
-            tested(new State(result.modRevision(), result.modRevision(), own.id(), sent.value));
-        });
-    }
-
-    private void tested(State found) {
-        responded = found;
+            responded = new State(revision, revision, own.id(), wanted);
+        } catch (PreconditionFailedException changed) {
+            long found = changed.modRevision();
+            State other = new State(found == 0 ? before.revision + 1 : found, found, 0, null);
+            responded = found != 0 && found == before.modRevision ? before : other;
+        }
         nextProbe = leases.limit(PROBE_INTERVAL);
         isUntested = false;
-        write = null;
+        return Duration.ZERO;
     }
 
-    private <T> @Nullable Duration await(CompletableFuture<T> response, Call<?> call, Consumer<T> succeeded) {
-        var _ = response.whenComplete(steps.after(response, call.options().deadline(), (result, failure) -> {
-            if (failure == null) {
-                job.reset();
-                succeeded.accept(result);
-            } else if (!isClosed) {
-                failed(failure);
-            }
-            step();
-        }));
-        return null;
-    }
-
-    private void failed(Throwable failure) {
-        Write sent = write;
-        RenewingLease own = lease;
-        if (sent != null && failure instanceof PreconditionFailedException changed) {
-            long found = changed.modRevision();
-            State before = sent.before;
-            job.reset();
-            State other = new State(found == 0 ? before.revision + 1 : found, found, 0, null);
-            tested(found != 0 && found == before.modRevision ? before : other);
-            return;
+    private PutResult send(RenewingLease own, Call<PutResult> call) {
+        waiter.await(() -> own.isAlive() || own.hasEnded(), TimeLimit.FOREVER);
+        if (own.hasEnded()) {
+            throw new NotAppliedException("lease_not_found", this + ": " + own);
         }
+        return waiter.get(waiter.start(call));
+    }
+
+    private boolean retrying(BalsaException failure) {
         isUntested = true;
-        if (own != null && FailureCodes.code(failure).equals("lease_not_found")) {
-            own.lose(String.valueOf(failure.getMessage()));
-            pause = leases.limit(PAUSE);
-            return;
-        }
-        if (failure instanceof BalsaException error) {
-            errors.retrying(error);
-        }
-        if (FailureCodes.isTransient(failure)) {
-            backoff = leases.limit(RETRY_MAX);
-            job.retry(RETRY_MAX, () -> {
-                backoff = null;
-                wake();
-            });
-        } else {
-            write = null; // Any next write is conditional on what the watch shows.
-            backoff = leases.limit(PAUSE);
-        }
+        errors.retrying(failure);
+        return true;
     }
 
     public boolean isConfirmed() {
         RenewingLease own = lease;
-        return !isClosed && own != null && own.isAlive() && isConfirmed(state(), own);
+        return !waiter.isStopped() && own != null && own.isAlive() && isConfirmed(state(), own);
     }
 
     private boolean isConfirmed(State state, RenewingLease own) {
@@ -328,7 +280,7 @@ public final class RegisteredKey {
 
     /** Replaces the value in the background. */
     public void update(byte[] newValue) {
-        if (isClosed) {
+        if (waiter.isStopped()) {
             throw new IllegalStateException(this + " is closed");
         }
         value = ByteBuffer.wrap(newValue);
@@ -346,22 +298,11 @@ public final class RegisteredKey {
     }
 
     private void stop() {
-        isClosed = true;
+        waiter.cancel();
         RenewingLease own = lease;
         if (own != null) {
             own.close();
         }
-        wake();
-    }
-
-    private void finish() {
-        if (grant != null) {
-            Futures.discard(grant);
-        }
-        job.reset();
-        watch.close();
-        stopped.complete(true);
-        steps.end();
     }
 
     @Override

@@ -5,13 +5,13 @@ import io.balsa.client.Key;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
 import io.balsa.client.internal.assembly.ClientParts;
-import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.lease.Waiter;
+import io.balsa.client.internal.lock.LockAcquisition;
 import io.balsa.client.internal.lock.LockSpec;
+import io.balsa.client.internal.lock.PrefixWait;
 import io.balsa.client.internal.support.OneLine;
-import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Grants the permits of a semaphore: the head of the queue waits until fewer than all are taken. Immutable. */
@@ -57,34 +57,38 @@ public final class SemaphoreQueue {
         if (waiter.limit().isExpired() && permits.areComplete(waiter)) {
             throw exhausted(waiter);
         }
-        CompletableFuture<Held> queued = parts.locks().acquireBlocking(queueLock, TimeLimit.FOREVER);
-        try {
-            waiter.wakeOn(queued);
-            if (!waiter.await(queued::isDone, CHECK_DELAY)) {
-                var _ = permits.areComplete(waiter);
-            }
-            Held first = queue.awaitHead(waiter, queued, head -> {
-                if (permits.areComplete(waiter)) {
-                    throw exhausted(waiter);
-                }
-            });
-            waiter.wakeOn(first.lost());
+        Held first = awaitHead(waiter);
+        try (first;
+                PrefixWait changes = parts.locks().prefixWait(permits.prefix(), first, waiter, true)) {
             while (first.isAlive()) {
                 Permit permit = PermitAttempt.limited(queue, first).run(waiter);
                 if (permit != null) {
                     return permit;
                 }
-                long revision = waiter.revision();
+                long revision = changes.revision();
                 if (!permits.areComplete(waiter)) {
                     return first.isAlive() ? queue.take(waiter, first, queue.lease(waiter)) : null;
                 }
-                if (!waiter.awaitChangeAfter(revision, permits.prefix(), first)) {
+                if (!changes.awaitChange(revision, waiter.limit())) {
                     throw exhausted(waiter);
                 }
             }
             return null;
-        } finally {
-            Futures.discard(queued);
+        }
+    }
+
+    private Held awaitHead(Waiter waiter) {
+        try (LockAcquisition queued = queue.join(waiter, queueLock)) {
+            Held first = queued.awaitTurn(parts.leases().limit(CHECK_DELAY));
+            if (first != null) {
+                return first;
+            }
+            var _ = permits.areComplete(waiter);
+            return queue.awaitHead(waiter, queued, _ -> {
+                if (permits.areComplete(waiter)) {
+                    throw exhausted(waiter);
+                }
+            });
         }
     }
 

@@ -4,6 +4,8 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.Holder;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.lease.Waiter;
+import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.support.OneLine;
 import java.time.Duration;
@@ -17,7 +19,7 @@ public final class StepDown {
 
     public static Optional<Holder> request(ClientParts parts, String lock, long fence, Duration wait) {
         String name = "step down " + OneLine.of(lock);
-        try (Waiter waiter = new Waiter(parts, name, wait)) {
+        try (Waiter waiter = Waiter.blocking(parts.leases(), Waiter.Kind.RECIPE, name, wait)) {
             parts.calls()
                     .await(LockCalls.stepDown(
                             lock, fence, parts.calls().defaults().withIdempotencyKey()));
@@ -37,14 +39,14 @@ public final class StepDown {
 
     private static Optional<Holder> awaitSuccessor(Waiter waiter, String lock, long fence) {
         while (true) {
-            Optional<Holder> holder = waiter.holder(lock);
+            Optional<Holder> holder = Locks.holder(lock, waiter);
             if (holder.isEmpty() || holder.get().fence() != fence) {
                 return holder;
             }
             if (waiter.limit().isExpired()) {
                 throw new NotAppliedException("deadline", "the lock is still held after " + waiter.limit());
             }
-            waiter.await(() -> false, POLL_INTERVAL);
+            waiter.sleep(POLL_INTERVAL);
         }
     }
 }

@@ -121,9 +121,10 @@ public final class LockCalls {
         return Requests.read("holder", Key.of(name), RequestTarget.lock(name), holderOf(name), options);
     }
 
-    public static Call<LockInfo> info(String name, CallOptions options) {
-        RequestTarget target = RequestTarget.lock(name).flag("queue", true);
-        return Requests.read("lockInfo", Key.of(name), target, reply -> lock(name, reply), options);
+    public static Call<LockInfo> info(String name, boolean withQueue, CallOptions options) {
+        RequestTarget target = RequestTarget.lock(name).flag("queue", withQueue);
+        return Requests.read(
+                withQueue ? "lockInfo" : "holder", Key.of(name), target, reply -> lock(name, reply), options);
     }
 
     /** Builds the call for a page of locks without their queues. */

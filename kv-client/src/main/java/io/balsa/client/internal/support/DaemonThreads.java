@@ -44,6 +44,13 @@ public final class DaemonThreads implements ThreadFactory {
         return pool;
     }
 
+    /** Starts a virtual thread, which inherits the current thread's {@link InheritableThreadLocal}s. */
+    public void startVirtual(Runnable task) {
+        Thread thread = Thread.ofVirtual().name(name).unstarted(task);
+        thread.setContextClassLoader(loader);
+        thread.start();
+    }
+
     @Override
     public Thread newThread(Runnable task) {
         Thread thread = new Thread(task, name + "-" + count.incrementAndGet());

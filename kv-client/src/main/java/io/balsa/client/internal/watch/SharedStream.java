@@ -8,6 +8,7 @@ import io.balsa.client.Watch;
 import io.balsa.client.WatchListener;
 import io.balsa.client.internal.protocol.LockChange;
 import io.balsa.client.internal.routing.Cluster;
+import io.balsa.client.internal.support.TimeLimit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,14 +18,14 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One watch of {@link SharedWatches}, whose lock guards it. Its keys and locks never change. */
+/** One watch of {@link SharedWatches}, whose lock guards it. Its topics never change. */
 final class SharedStream implements WatchListener {
     /** A stream that has delivered this many changes for nobody is replaced. */
     private static final int UNWANTED_CHANGES_MAX = 100;
 
     /** Whether the stream delivers changes. It leaves the first phase, and enters the last, for good. */
     enum Phase {
-        /** It has not listed its keys and locks yet. */
+        /** It has not listed its topics yet. */
         STARTING,
         LIVE,
         /** It is reconnecting. */
@@ -41,8 +42,12 @@ final class SharedStream implements WatchListener {
     /** See {@link Subscription#isFailing}. */
     volatile boolean isFailing;
 
-    /** When the stream was last live, denied, or excused by an outage. */
+    /** When the stream was opened, disconnected or denied. */
     long sinceNanos;
+
+    /** The time that is left for the stream to become live, since the servers were seen to respond promptly; or null. */
+    @Nullable
+    TimeLimit grace;
 
     /** Why all servers have failed since the stream was last live, or null if it may only be slow. */
     @Nullable
@@ -103,19 +108,17 @@ final class SharedStream implements WatchListener {
                 boolean isLock = LockChange.is(change);
                 WatchRequest.Selector selector = new WatchRequest.Selector(isLock ? "lock" : "key", change.key());
                 KeyValue entry = change.now().orElse(null);
-                Subscription.Topic topic = topics.get(selector);
                 if (listed != null) {
                     listed.put(selector, entry);
-                } else if (topic != null && equals(topic.stream)) {
-                    topic.see(cluster, changes.revision(), entry);
-                    unwantedChanges += topic.subscriptions.isEmpty() ? 1 : 0;
-                    if (isLock && entry != null) {
-                        Optional.ofNullable(topic.subscriptions.get(entry.lease()))
-                                .ifPresent(affected::add);
-                    } else {
-                        affected.addAll(topic.subscriptions.values());
+                    continue;
+                }
+                boolean isWanted = show(topics.get(selector), changes.revision(), entry, affected);
+                for (Subscription.Topic topic : isLock ? List.<Subscription.Topic>of() : topics.values()) {
+                    if (topic.selector.isPrefixOf(change.key())) {
+                        isWanted |= show(topic, changes.revision(), entry, affected);
                     }
                 }
+                unwantedChanges += isWanted ? 0 : 1;
             }
             if (listed == null && phase != Phase.LIVE) {
                 affected.addAll(subscriptions());
@@ -123,6 +126,20 @@ final class SharedStream implements WatchListener {
             }
         }
         SharedWatches.wake(affected);
+    }
+
+    /** Records a change of a topic, and adds the subscriptions that it concerns. Returns whether the topic is in use. */
+    private boolean show(
+            Subscription.@Nullable Topic topic, long revision, @Nullable KeyValue entry, List<Subscription> affected) {
+        if (topic == null || !equals(topic.stream)) {
+            return false;
+        }
+        topic.see(cluster, revision, entry);
+        affected.addAll(topic.subscriptions.headMap(0L).values());
+        if (entry != null) {
+            Optional.ofNullable(topic.subscriptions.get(entry.lease())).ifPresent(affected::add);
+        }
+        return !topic.subscriptions.isEmpty();
     }
 
     @Override
@@ -154,6 +171,7 @@ final class SharedStream implements WatchListener {
         phase = Phase.LIVE;
         isFailing = false;
         failure = null;
+        grace = null;
         owner.streamWorks();
     }
 
@@ -161,10 +179,9 @@ final class SharedStream implements WatchListener {
     public void disconnected(String reason) {
         synchronized (owner) {
             failure = reason;
-            if (phase == Phase.STARTING) {
-                owner.markFailing(this); // Its own retries cause a backoff, which would otherwise excuse it.
-            } else if (phase == Phase.LIVE) {
+            if (phase == Phase.LIVE) {
                 phase = Phase.DOWN;
+                sinceNanos = owner.nowNanos();
             }
         }
     }

@@ -7,6 +7,8 @@ import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.Supervisor;
+import io.balsa.client.internal.support.TimeLimit;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,10 +19,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Follows many single keys and locks with few streams, for a client's registrations and waits. A watch cannot change what
+ * Follows many keys, prefixes and locks with few streams, for a client's registrations and waits. A watch cannot change what
  * it selects, so a new topic gets a new stream, which takes over the topics of streams that have room. Thread-safe.
+ *
+ * <p>A stream that is slow is not failing, because polling would only increase an overload. It fails if it is denied, or if
+ * it stays silent long after a request that was sent later has got a prompt response.
  */
 public final class SharedWatches extends Supervisor.Task {
     /** The servers' limit. */
@@ -30,8 +36,16 @@ public final class SharedWatches extends Supervisor.Task {
 
     private static final long RETRY_DENIED_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    private static final long PROMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** How long a stream may stay silent after a prompt response, while no stream has worked yet. */
+    private static final Duration FIRST_GRACE = Duration.ofSeconds(2);
+    /** The same for a stream that all servers have failed. After an outage, all clients reconnect together. */
+    private static final Duration LATER_GRACE = Duration.ofSeconds(5);
+
     private final Watches watches;
     private final BackgroundLog log = new BackgroundLog();
+    /** When the request of the latest response was sent, or null if that response was slow. */
+    private volatile @Nullable Long promptRequestNanos;
 
     // Guarded by this.
     private final Map<WatchRequest.Selector, Subscription.Topic> topics = new HashMap<>();
@@ -39,9 +53,9 @@ public final class SharedWatches extends Supervisor.Task {
     private final Set<Subscription.Topic> pending = new LinkedHashSet<>();
 
     private final List<SharedStream> streams = new ArrayList<>();
-    private long lastKeySubscription;
+    private long lastId;
     private boolean hasWarned;
-    /** Whether a stream has worked, so that a slow start means overload, which polling would only increase. */
+    /** Whether a stream has worked, so that no proxy buffers them. */
     private boolean hasWorked;
     /** Whether a stream has failed since the last one worked, other than by a denial. */
     private boolean isSuspect;
@@ -53,12 +67,26 @@ public final class SharedWatches extends Supervisor.Task {
 
     /** Follows a key. {@code listener} runs when something may have changed, and must not block. */
     public synchronized Subscription ofKey(Key key, Runnable listener) {
-        return subscribe(new WatchRequest.Selector("key", key), ++lastKeySubscription, listener);
+        return subscribe(new WatchRequest.Selector("key", key), --lastId, listener);
     }
 
-    /** Like {@link #ofKey}, for the queue entry {@code fence}. The listener does not learn of other holders. */
+    /** Like {@link #ofKey}, for the keys with a prefix. */
+    public synchronized Subscription ofPrefix(Key prefix, Runnable listener) {
+        return subscribe(new WatchRequest.Selector("prefix", prefix), --lastId, listener);
+    }
+
+    /** Like {@link #ofKey}, for a lock. The listener learns only of the holder {@code fence}, or of all if that is 0. */
     public synchronized Subscription ofLock(String name, long fence, Runnable listener) {
-        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), fence, listener);
+        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), fence == 0 ? --lastId : fence, listener);
+    }
+
+    /** Notes that a request which was sent at that time has just succeeded. */
+    public void responded(long sentAtNanos) {
+        promptRequestNanos = nowNanos() - sentAtNanos <= PROMPT_NANOS ? sentAtNanos : null;
+    }
+
+    long nowNanos() {
+        return watches.timer.nanoTime();
     }
 
     /** Returns whether a stream is open, which a further subscription may be able to share. */
@@ -116,8 +144,8 @@ public final class SharedWatches extends Supervisor.Task {
             }
             for (SharedStream stream : streams) {
                 boolean mayMove = group.size() < SELECTORS_MAX
-                        && (stream.phase == SharedStream.Phase.LIVE
-                                || (stream.isFailing && stream.phase != SharedStream.Phase.DENIED));
+                        && stream.phase != SharedStream.Phase.DENIED
+                        && !isStarting(stream);
                 List<Subscription.Topic> used = mayMove ? stream.usedTopics() : List.of();
                 int more = used.stream().mapToInt(SharedWatches::queryChars).sum();
                 if (fits(group.size() + used.size(), chars + more)) {
@@ -130,11 +158,7 @@ public final class SharedWatches extends Supervisor.Task {
     }
 
     private boolean isStarting(SharedStream stream) {
-        return stream.phase == SharedStream.Phase.STARTING && !stream.isFailing && !isOverdue(stream);
-    }
-
-    private boolean isOverdue(SharedStream stream) {
-        return watches.timer.nanoTime() - stream.sinceNanos > watches.pacer.newConnectionNanos();
+        return stream.phase == SharedStream.Phase.STARTING && !stream.isFailing;
     }
 
     private static boolean fits(int selectors, int queryChars) {
@@ -142,7 +166,7 @@ public final class SharedWatches extends Supervisor.Task {
     }
 
     private static int queryChars(Subscription.Topic topic) {
-        return "&lock=".length()
+        return "&prefix=".length()
                 + RequestTarget.encoded(
                                 Objects.requireNonNull(topic.selector.key()).bytes())
                         .length();
@@ -153,7 +177,7 @@ public final class SharedWatches extends Supervisor.Task {
         // Its users need not wait to find out that it fails like the others.
         boolean isFailing =
                 isSuspect || group.stream().anyMatch(topic -> topic.stream != null && topic.stream.isFailing);
-        SharedStream stream = new SharedStream(this, watches.endpoints.cluster(), watches.timer.nanoTime(), isFailing);
+        SharedStream stream = new SharedStream(this, watches.endpoints.cluster(), nowNanos(), isFailing);
         Set<SharedStream> left = new HashSet<>();
         for (Subscription.Topic topic : group) {
             stream.topics.put(topic.selector, topic);
@@ -190,13 +214,13 @@ public final class SharedWatches extends Supervisor.Task {
             }
         } else if (!used.isEmpty()) {
             stream.phase = SharedStream.Phase.DENIED;
-            stream.sinceNanos = watches.timer.nanoTime();
+            stream.sinceNanos = nowNanos();
             stream.failure = String.valueOf(reason.getMessage());
             markFailing(stream);
         }
     }
 
-    synchronized void markFailing(SharedStream stream) {
+    private void markFailing(SharedStream stream) {
         isSuspect |= stream.phase != SharedStream.Phase.DENIED;
         List<Subscription> affected = stream.subscriptions();
         stream.isFailing = true;
@@ -212,7 +236,7 @@ public final class SharedWatches extends Supervisor.Task {
         if (watches.isClosing()) {
             return;
         }
-        long nowNanos = watches.timer.nanoTime();
+        long nowNanos = nowNanos();
         for (int i = streams.size() - 1; i >= 0; i = Math.min(i, streams.size()) - 1) {
             check(streams.get(i), nowNanos);
         }
@@ -245,11 +269,19 @@ public final class SharedWatches extends Supervisor.Task {
             }
         } else if (!isDenied) {
             stream.open(watches);
-            if (stream.phase == SharedStream.Phase.LIVE || watches.pacer.isBackingOff()) {
-                stream.sinceNanos = nowNanos;
-            } else if (!stream.isFailing && isOverdue(stream) && (stream.failure != null || !hasWorked)) {
+            if (stream.phase != SharedStream.Phase.LIVE && !stream.isFailing && hasFailed(stream)) {
                 markFailing(stream);
             }
         }
+    }
+
+    private boolean hasFailed(SharedStream stream) {
+        Long sentAtNanos = promptRequestNanos;
+        if (sentAtNanos == null) {
+            stream.grace = null;
+        } else if (stream.grace == null && sentAtNanos - stream.sinceNanos >= 0) {
+            stream.grace = new TimeLimit(hasWorked ? LATER_GRACE : FIRST_GRACE, this::nowNanos);
+        }
+        return stream.grace != null && stream.grace.isExpired() && (stream.failure != null || !hasWorked);
     }
 }

@@ -2,25 +2,26 @@ package io.balsa.client.internal.watch;
 
 import io.balsa.client.KeyValue;
 import io.balsa.client.internal.routing.Cluster;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One user's interest in a key or a lock, which {@link SharedWatches} follows for it. Thread-safe. */
+/** One user's interest in a key, a prefix or a lock, which {@link SharedWatches} follows for it. Thread-safe. */
 public final class Subscription implements AutoCloseable {
     /**
      * What a watch has last shown.
      *
      * @param revision a revision at which this was true
-     * @param entry the key, or null if it is absent. For a lock, its lease is the holder's fencing token
+     * @param entry the key, or null if it is absent. For a lock, its lease is the holder's fencing token. For a
+     *     prefix, it is of no use
      */
     public record Sighting(long revision, @Nullable KeyValue entry) {}
 
-    /** The subscriptions of one key or lock. Changed under the lock of {@link SharedWatches}. */
+    /** The subscriptions of one selector. Changed under the lock of {@link SharedWatches}. */
     static final class Topic {
         final WatchRequest.Selector selector;
         /** By ID. Empty if the stream has outlasted the last one. */
-        final Map<Long, Subscription> subscriptions = new HashMap<>(2);
+        final NavigableMap<Long, Subscription> subscriptions = new TreeMap<>();
         /** Null until a stream has been opened for the topic. */
         volatile @Nullable SharedStream stream;
 
@@ -38,7 +39,7 @@ public final class Subscription implements AutoCloseable {
     }
 
     final Topic topic;
-    /** For a lock, the fencing token that is waited for. */
+    /** The fencing token that is waited for, or a negative number if every change is of interest. */
     final long id;
 
     final Runnable listener;

@@ -5,6 +5,7 @@ import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.protocol.RequestTarget;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,16 @@ import org.jspecify.annotations.Nullable;
  */
 public record WatchRequest(List<Selector> selectors, boolean isInitial, long first, boolean hasPrevious) {
     /** A query parameter that selects a key, prefix or lock. */
-    record Selector(String name, @Nullable Key key) {}
+    record Selector(String name, @Nullable Key key) {
+        boolean isPrefixOf(Key other) {
+            if (!name.equals("prefix")) {
+                return false;
+            }
+            byte[] prefix = key == null ? new byte[0] : key.bytes();
+            int mismatch = Arrays.mismatch(prefix, other.bytes());
+            return mismatch < 0 || mismatch == prefix.length;
+        }
+    }
 
     /** Selects the keys with a prefix, or all keys if it is empty. */
     public static WatchRequest prefix(String prefix) {

@@ -12,9 +12,9 @@ import io.balsa.client.NotAppliedException;
 import io.balsa.client.ScriptedCalls;
 import io.balsa.client.ScriptedCalls.Sent;
 import io.balsa.client.UnknownOutcomeException;
+import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.recipe.RetryErrors;
-import io.balsa.client.internal.recipe.Waiter;
 import io.balsa.client.internal.request.LeaseCalls;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,8 +69,7 @@ final class WaiterOutageTest {
     }
 
     private CompletableFuture<Held> queue(LockAcquisition.Progress progress) {
-        CompletableFuture<Held> held =
-                client.parts.locks().acquireLeadership(spec(), progress).result();
+        CompletableFuture<Held> held = client.parts.locks().acquireAsync(spec(), FOREVER, progress);
         client.next("/v1/locks").respond(granted(202, "lease"));
         return held;
     }
@@ -148,7 +147,8 @@ final class WaiterOutageTest {
         client.calls.pacer().succeeded();
 
         List<Sent> sent = run(10_000, request -> isPoll(request) ? onceFree(request) : NO_LEADER);
-        assertThat(sent).filteredOn(WaiterOutageTest::isPoll).hasSizeBetween(2, 20);
+        assertThat(sent).filteredOn(WaiterOutageTest::isPoll).hasSize(1);
+        assertThat(held).isNotDone();
 
         Await.until(() -> run(10, this::onceFree).stream().anyMatch(WaiterOutageTest::isRenewal));
         run(10, this::onceFree);
@@ -253,7 +253,7 @@ final class WaiterOutageTest {
     @Test
     void recipeRequestsANewLeaseAfterAGrantHasTimedOut() {
         CompletableFuture<Lease> lease = CompletableFuture.supplyAsync(() -> {
-            try (Waiter waiter = new Waiter(client.parts, "recipe", FOREVER)) {
+            try (Waiter waiter = new Waiter(client.parts.leases(), Waiter.Kind.RECIPE, "recipe", FOREVER)) {
                 return waiter.lease(Duration.ofMillis(ttlMillis));
             }
         });
