@@ -5,7 +5,6 @@ import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.routing.ClusterSurvey;
 import io.balsa.client.internal.routing.Endpoints;
-import io.balsa.client.internal.support.CallbackThreads;
 import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.OutageWarnings;
 import io.balsa.client.internal.support.Supervisor;
@@ -23,11 +22,13 @@ public final class ClientParts implements AutoCloseable {
     private final OutageWarnings outageWarnings;
     private final Leases leases;
     private final Locks locks;
+    private final ExecutorService spareThreads = new DaemonThreads("balsa-client-spare").newPool();
+    /** Reports losses and the results of acquisitions, whose callbacks may block. */
+    private final ExecutorService callbacks = new DaemonThreads("balsa-client-lease").newElasticPool(spareThreads);
 
     public ClientParts(Calls calls) {
         this.calls = calls;
         ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("balsa-client-watch"));
-        CallbackThreads callbacks = new CallbackThreads(threads);
         this.supervisor = new Supervisor(calls.clock(), callbacks);
         this.watches = new Watches(calls, threads, supervisor);
         this.sharedWatches = new SharedWatches(watches);
@@ -80,6 +81,8 @@ public final class ClientParts implements AutoCloseable {
         calls.rejectNew();
         supervisor.close();
         watches.close();
+        spareThreads.shutdown();
+        callbacks.shutdown();
         calls.close();
     }
 }

@@ -5,6 +5,7 @@ import io.balsa.client.LeaseLoss;
 import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
+import io.balsa.client.internal.call.Futures;
 import io.balsa.client.internal.call.Lifecycle;
 import io.balsa.client.internal.call.Observers;
 import io.balsa.client.internal.protocol.Fence;
@@ -112,35 +113,24 @@ public final class Leases implements AutoCloseable {
 
     /** Completes its result on the callback executor, like any other call. It is one step, and so needs no thread. */
     private CompletableFuture<Lease> requestAsync(Call<LeaseCalls.Granted> call, Consumer<RenewingLease> discard) {
-        if (lifecycle.isClosed()) {
-            return CompletableFuture.failedFuture(
-                    Lifecycle.closed(call.operation().name()));
-        }
         CompletableFuture<Lease> result = new CompletableFuture<>();
-        Runnable failAsClosed = () ->
-                result.completeExceptionally(Lifecycle.closed(call.operation().name()));
-        CompletableFuture<Boolean> settled = new CompletableFuture<>();
+        String name = call.operation().name();
+        if (lifecycle.isClosed()) {
+            return CompletableFuture.failedFuture(Lifecycle.closed(name));
+        }
         var request = LeaseRequest.of(this, call);
-        var _ = request.send(calls::start)
-                .whenComplete((_, failure) -> {
-                    if (failure != null) {
-                        settled.complete(true);
-                        result.completeExceptionally(failure);
-                        return;
-                    }
-                    RenewingLease lease = startRenewing(asLease(request.claim()));
-                    if (lifecycle.isClosed() || !result.complete(lease)) {
+        CompletableFuture<Boolean> settled = new CompletableFuture<>();
+        var _ = Futures.map(request.send(calls::start), _ -> startRenewing(asLease(request.claim())))
+                .whenComplete((lease, failure) -> {
+                    if (failure == null && (lifecycle.isClosed() || !result.complete(lease))) {
                         discard.accept(lease);
-                        failAsClosed.run();
                     }
-                })
-                .whenComplete((_, internal) -> {
                     settled.complete(true);
-                    if (internal != null) {
-                        result.completeExceptionally(internal);
+                    if (!result.isDone()) {
+                        result.completeExceptionally(failure == null ? Lifecycle.closed(name) : failure);
                     }
                 });
-        lifecycle.track(settled, () -> runCallback(failAsClosed));
+        lifecycle.track(settled, () -> runCallback(() -> result.completeExceptionally(Lifecycle.closed(name))));
         return result;
     }
 

@@ -11,6 +11,7 @@ import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
+import io.balsa.client.internal.support.DaemonThreads;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -270,8 +271,21 @@ public final class Waiter implements AutoCloseable {
         }
     }
 
-    /** Runs {@code round} until the waiter is stopped. It survives any failure, including a full heap. */
-    public void repeat(Runnable round) {
+    /**
+     * Repeats {@code round} on a virtual thread until the waiter is stopped, whatever it throws, and even with a full heap.
+     * Then runs {@code cleanup}, and closes the waiter.
+     */
+    public void startRepeating(DaemonThreads threads, Runnable round, Runnable cleanup) {
+        try {
+            threads.startVirtual(() -> repeat(round, cleanup));
+        } catch (RuntimeException | Error noThread) {
+            cancel();
+            repeat(round, cleanup);
+            throw noThread;
+        }
+    }
+
+    private void repeat(Runnable round, Runnable cleanup) {
         while (!isStopped()) {
             try {
                 round.run();
@@ -282,6 +296,11 @@ public final class Waiter implements AutoCloseable {
                     LockSupport.parkNanos(PAUSE_AFTER_ERROR_NANOS);
                 }
             }
+        }
+        try {
+            cleanup.run();
+        } finally {
+            close();
         }
     }
 
@@ -315,10 +334,5 @@ public final class Waiter implements AutoCloseable {
     @Override
     public void close() {
         done.complete(true);
-    }
-
-    @Override
-    public String toString() {
-        return name;
     }
 }

@@ -8,7 +8,6 @@ import io.balsa.client.Lease;
 import io.balsa.client.LeaseLoss;
 import io.balsa.client.LockInfo;
 import io.balsa.client.NotAppliedException;
-import io.balsa.client.internal.call.Call;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.Futures;
@@ -147,25 +146,21 @@ public final class Locks {
 
     /** Reads the holder, which is empty if the lock is free. */
     public Optional<Holder> holder(String name, CallOptions options) {
-        return readIfHeld(LockCalls.holder(name, options));
+        return readIfHeld(() -> calls.await(LockCalls.holder(name, options)));
     }
 
     /** Reads the holder for a recipe, retrying during outages. */
     public static Optional<Holder> holder(String name, Waiter waiter) {
-        try {
-            return Optional.of(waiter.call(LockCalls.holder(name, waiter.linearizable())));
-        } catch (NotAppliedException refused) {
-            return emptyIfNotHeld(refused);
-        }
+        return readIfHeld(() -> waiter.call(LockCalls.holder(name, waiter.linearizable())));
     }
 
     public Optional<LockInfo> info(String name, CallOptions options) {
-        return readIfHeld(LockCalls.info(name, true, options));
+        return readIfHeld(() -> calls.await(LockCalls.info(name, true, options)));
     }
 
-    private <T> Optional<T> readIfHeld(Call<T> read) {
+    private static <T> Optional<T> readIfHeld(Supplier<T> read) {
         try {
-            return Optional.of(calls.await(read));
+            return Optional.of(read.get());
         } catch (NotAppliedException refused) {
             return emptyIfNotHeld(refused);
         }

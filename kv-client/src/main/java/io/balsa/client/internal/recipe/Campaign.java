@@ -90,29 +90,23 @@ public final class Campaign {
                 : new HealthMonitor(
                         check, leases.namedThreads("check", lock.name()), this::checkPassed, this::checkFailed);
         this.waiter = newWaiter();
-        try {
-            // This thread inherits the caller's InheritableThreadLocals, and passes them on to each term's thread.
-            leases.namedThreads("candidate", lock.name()).startVirtual(this::run);
-            if (monitor != null) {
-                // A running leader task is stopped elsewhere during the client's shutdown.
-                lifecycle.track(waiter.done(), monitor::close);
-                monitor.start();
-            }
-        } catch (RuntimeException | Error noThread) {
-            waiter.cancel();
-            waiter.close();
-            throw noThread;
+        if (monitor != null) {
+            // A running leader task is stopped elsewhere during the client's shutdown.
+            lifecycle.track(waiter.done(), monitor::close);
+            monitor.start();
+        }
+        // This thread inherits the caller's InheritableThreadLocals, and passes them on to each term's thread.
+        waiter.startRepeating(leases.namedThreads("candidate", lock.name()), this::campaign, this::stopCheck);
+    }
+
+    private void stopCheck() {
+        if (monitor != null) {
+            monitor.close();
         }
     }
 
     private Waiter newWaiter() {
         return new Waiter(leases, Waiter.Kind.BACKGROUND, "lock " + OneLine.of(lock.name()), TimeLimit.FOREVER);
-    }
-
-    private void run() {
-        try (waiter) {
-            waiter.repeat(this::campaign);
-        }
     }
 
     /** Joins the election, and leads for one term. */
@@ -164,6 +158,7 @@ public final class Campaign {
     }
 
     /** Runs the task on a new thread, and waits for its end, because only then may the lock be released. */
+    @SuppressWarnings("ThreadJoinLoop") // The loop ends with the thread.
     private void runTerm(HeldLock won) {
         Thread term = leases.namedThreads("leader", lock.name()).newThread(() -> {
             try {
@@ -329,10 +324,8 @@ public final class Campaign {
 
     /** Leaves the election, and waits for the task and the release, unless the task itself calls this method. */
     public void close() {
+        stopCheck();
         Thread term;
-        if (monitor != null) {
-            monitor.close();
-        }
         synchronized (this) {
             waiter.cancel();
             withdrawUnlessItMayLead();

@@ -102,13 +102,10 @@ public final class RegisteredKey {
         this.waiter = new Waiter(leases, Waiter.Kind.BACKGROUND, toString(), TimeLimit.FOREVER);
         this.watch = parts.sharedWatches().ofKey(key, this::wake);
         leases.lifecycle().track(waiter.done(), this::stop);
-        try {
-            leases.namedThreads("registration", key.toString()).startVirtual(this::run);
-        } catch (RuntimeException | Error noThread) {
-            waiter.cancel();
-            run(); // Only cleans up.
-            throw noThread;
-        }
+        waiter.startRepeating(leases.namedThreads("registration", key.toString()), this::maintain, () -> {
+            stop(); // A lease may have arrived meanwhile.
+            watch.close();
+        });
     }
 
     private void warn(String text) {
@@ -118,14 +115,6 @@ public final class RegisteredKey {
     private void wake() {
         hasNews = true;
         waiter.wake();
-    }
-
-    private void run() {
-        try (waiter;
-                watch) {
-            waiter.repeat(this::maintain);
-            stop(); // A lease may have arrived meanwhile.
-        }
     }
 
     /** Sends the request that is due, or waits for news. */

@@ -1,7 +1,10 @@
 package io.balsa.client.internal.support;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +19,7 @@ public final class DaemonThreads implements ThreadFactory {
     /** The size of a pool. Several threads keep one slow task from delaying the others. */
     private static final int POOL_THREADS = 4;
 
+    private static final int ELASTIC_THREADS_MAX = 28;
     private static final int IDLE_SECONDS = 30;
 
     private final String name;
@@ -42,6 +46,19 @@ public final class DaemonThreads implements ThreadFactory {
                 POOL_THREADS, POOL_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this);
         pool.allowCoreThreadTimeOut(true);
         return pool;
+    }
+
+    /**
+     * Returns a pool for tasks that may block, none of which delays another. A burst beyond its platform threads gets
+     * virtual threads. It also queues for {@code spare}, because the application may occupy all carrier threads.
+     */
+    public ExecutorService newElasticPool(Executor spare) {
+        return new ThreadPoolExecutor(
+                0, ELASTIC_THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), this, (task, _) -> {
+                    Runnable once = new FutureTask<>(task, true);
+                    spare.execute(once);
+                    startVirtual(once);
+                });
     }
 
     /** Starts a virtual thread, which inherits the current thread's {@link InheritableThreadLocal}s. */

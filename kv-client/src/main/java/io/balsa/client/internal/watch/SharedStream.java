@@ -9,13 +9,9 @@ import io.balsa.client.WatchListener;
 import io.balsa.client.internal.protocol.LockChange;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.support.TimeLimit;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One watch of {@link SharedWatches}, whose lock guards it. Its topics never change. */
@@ -34,7 +30,7 @@ final class SharedStream implements WatchListener {
         DENIED
     }
 
-    final Map<WatchRequest.Selector, Subscription.Topic> topics = new LinkedHashMap<>();
+    final List<Subscription.Topic> topics;
     /** Its events are valid only until this cluster is replaced. */
     final Cluster cluster;
 
@@ -60,17 +56,19 @@ final class SharedStream implements WatchListener {
 
     private int unwantedChanges;
 
-    SharedStream(SharedWatches owner, Cluster cluster, long nowNanos, boolean isFailing) {
+    SharedStream(SharedWatches owner, List<Subscription.Topic> topics, Cluster cluster, boolean isFailing) {
+        this.topics = List.copyOf(topics);
         this.owner = owner;
         this.cluster = cluster;
-        this.sinceNanos = nowNanos;
+        this.sinceNanos = owner.nowNanos();
         this.isFailing = isFailing;
     }
 
     /** Opens the watch, unless that has been done. */
     void open(Watches watches) {
         if (watch == null) {
-            watch = watches.open(new WatchRequest(List.copyOf(topics.keySet()), true, -1, false), this, () -> {});
+            var selectors = topics.stream().map(topic -> topic.selector).toList();
+            watch = watches.open(new WatchRequest(selectors, true, -1, false), this, () -> {});
         }
     }
 
@@ -82,17 +80,16 @@ final class SharedStream implements WatchListener {
 
     /** Returns the topics that this stream serves, and that have a subscription. */
     List<Subscription.Topic> usedTopics() {
-        return topics.values().stream().filter(this::isUsed).toList();
+        return topics.stream().filter(this::isUsed).toList();
     }
 
     boolean isUsed(Subscription.Topic topic) {
         return equals(topic.stream) && !topic.subscriptions.isEmpty();
     }
 
-    List<Subscription> subscriptions() {
-        return usedTopics().stream()
-                .flatMap(topic -> topic.subscriptions.values().stream())
-                .toList();
+    /** Wakes every subscription, which also repairs a wake-up that an internal error has dropped. */
+    void wakeAll() {
+        usedTopics().forEach(topic -> topic.subscriptions.values().forEach(Subscription::wake));
     }
 
     /** Returns whether a new stream would serve its subscriptions better. */
@@ -102,7 +99,6 @@ final class SharedStream implements WatchListener {
 
     @Override
     public void changed(Changes changes) {
-        List<Subscription> affected = new ArrayList<>();
         synchronized (owner) {
             for (Change change : changes.changes()) {
                 boolean isLock = LockChange.is(change);
@@ -112,34 +108,20 @@ final class SharedStream implements WatchListener {
                     listed.put(selector, entry);
                     continue;
                 }
-                boolean isWanted = show(topics.get(selector), changes.revision(), entry, affected);
-                for (Subscription.Topic topic : isLock ? List.<Subscription.Topic>of() : topics.values()) {
-                    if (topic.selector.isPrefixOf(change.key())) {
-                        isWanted |= show(topic, changes.revision(), entry, affected);
+                boolean isWanted = false;
+                for (Subscription.Topic topic : topics) {
+                    if (topic.selector.covers(selector) && equals(topic.stream)) {
+                        topic.see(cluster, changes.revision(), entry);
+                        topic.wake(entry == null ? 0 : entry.lease());
+                        isWanted |= !topic.subscriptions.isEmpty();
                     }
                 }
                 unwantedChanges += isWanted ? 0 : 1;
             }
             if (listed == null && phase != Phase.LIVE) {
-                affected.addAll(subscriptions());
                 becomeLive();
             }
         }
-        SharedWatches.wake(affected);
-    }
-
-    /** Records a change of a topic, and adds the subscriptions that it concerns. Returns whether the topic is in use. */
-    private boolean show(
-            Subscription.@Nullable Topic topic, long revision, @Nullable KeyValue entry, List<Subscription> affected) {
-        if (topic == null || !equals(topic.stream)) {
-            return false;
-        }
-        topic.see(cluster, revision, entry);
-        affected.addAll(topic.subscriptions.headMap(0L).values());
-        if (entry != null) {
-            Optional.ofNullable(topic.subscriptions.get(entry.lease())).ifPresent(affected::add);
-        }
-        return !topic.subscriptions.isEmpty();
     }
 
     @Override
@@ -149,22 +131,17 @@ final class SharedStream implements WatchListener {
         }
     }
 
-    /** Wakes every subscription, which also repairs a wake-up that an internal error has dropped. */
     @Override
     public void progress(long revision) {
-        List<Subscription> affected;
         synchronized (owner) {
-            Map<WatchRequest.Selector, @Nullable KeyValue> entries = listed;
-            for (Subscription.Topic topic : entries == null ? List.<Subscription.Topic>of() : topics.values()) {
-                if (equals(topic.stream)) {
-                    topic.see(cluster, revision, Objects.requireNonNull(entries).get(topic.selector));
+            for (Subscription.Topic topic : topics) {
+                if (listed != null && equals(topic.stream)) {
+                    topic.see(cluster, revision, listed.get(topic.selector));
                 }
             }
             listed = null;
-            affected = subscriptions();
             becomeLive();
         }
-        SharedWatches.wake(affected);
     }
 
     private void becomeLive() {
@@ -172,6 +149,7 @@ final class SharedStream implements WatchListener {
         isFailing = false;
         failure = null;
         grace = null;
+        wakeAll();
         owner.streamWorks();
     }
 

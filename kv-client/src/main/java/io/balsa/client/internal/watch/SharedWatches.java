@@ -11,12 +11,10 @@ import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +63,7 @@ public final class SharedWatches extends Supervisor.Task {
         watches.supervisor.add(this);
     }
 
-    /** Follows a key. {@code listener} runs when something may have changed, and must not block. */
+    /** Follows a key. {@code listener} runs when something may have changed, and must only wake a thread. */
     public synchronized Subscription ofKey(Key key, Runnable listener) {
         return subscribe(new WatchRequest.Selector("key", key), --lastId, listener);
     }
@@ -119,7 +117,7 @@ public final class SharedWatches extends Supervisor.Task {
         if (stream == null) {
             pending.remove(topic);
             topics.remove(topic.selector);
-        } else if (stream.topics.values().stream().noneMatch(stream::isUsed)) {
+        } else if (stream.topics.stream().noneMatch(stream::isUsed)) {
             discard(stream);
         }
     }
@@ -177,23 +175,26 @@ public final class SharedWatches extends Supervisor.Task {
         // Its users need not wait to find out that it fails like the others.
         boolean isFailing =
                 isSuspect || group.stream().anyMatch(topic -> topic.stream != null && topic.stream.isFailing);
-        SharedStream stream = new SharedStream(this, watches.endpoints.cluster(), nowNanos(), isFailing);
-        Set<SharedStream> left = new HashSet<>();
-        for (Subscription.Topic topic : group) {
-            stream.topics.put(topic.selector, topic);
-            Optional.ofNullable(topic.stream).ifPresent(left::add);
-        }
+        SharedStream stream = new SharedStream(this, group, watches.endpoints.cluster(), isFailing);
+        List<SharedStream> left = group.stream()
+                .map(topic -> topic.stream)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
         streams.add(stream);
         for (Subscription.Topic topic : group) {
             topic.stream = stream;
             pending.remove(topic);
         }
         left.stream().filter(old -> old.usedTopics().isEmpty()).forEach(this::discard);
+        if (isFailing) {
+            stream.wakeAll();
+        }
         stream.open(watches);
     }
 
     private void discard(SharedStream stream) {
-        for (Subscription.Topic topic : stream.topics.values()) {
+        for (Subscription.Topic topic : stream.topics) {
             if (stream.equals(topic.stream)) {
                 topics.remove(topic.selector);
                 topic.stream = null;
@@ -222,13 +223,8 @@ public final class SharedWatches extends Supervisor.Task {
 
     private void markFailing(SharedStream stream) {
         isSuspect |= stream.phase != SharedStream.Phase.DENIED;
-        List<Subscription> affected = stream.subscriptions();
         stream.isFailing = true;
-        watches.run(() -> wake(affected));
-    }
-
-    static void wake(List<Subscription> subscriptions) {
-        subscriptions.forEach(subscription -> subscription.listener.run());
+        stream.wakeAll();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.balsa.client.internal.watch;
 import io.balsa.client.KeyValue;
 import io.balsa.client.internal.routing.Cluster;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +37,19 @@ public final class Subscription implements AutoCloseable {
         void see(Cluster cluster, long revision, @Nullable KeyValue entry) {
             seen = new Seen(cluster, new Sighting(revision, entry));
         }
+
+        /** Wakes the subscriptions to every change, and the one that waits for this fencing token. */
+        void wake(long fence) {
+            subscriptions.headMap(0L).values().forEach(Subscription::wake);
+            Optional.ofNullable(subscriptions.get(fence)).ifPresent(Subscription::wake);
+        }
     }
 
     final Topic topic;
     /** The fencing token that is waited for, or a negative number if every change is of interest. */
     final long id;
 
-    final Runnable listener;
+    private final Runnable listener;
     private final SharedWatches owner;
 
     Subscription(SharedWatches owner, Topic topic, long id, Runnable listener) {
@@ -50,6 +57,10 @@ public final class Subscription implements AutoCloseable {
         this.topic = topic;
         this.id = id;
         this.listener = listener;
+    }
+
+    void wake() {
+        listener.run();
     }
 
     /** Returns the latest state, or null if the current cluster has not shown one yet. */

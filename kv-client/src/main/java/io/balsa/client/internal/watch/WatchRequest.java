@@ -20,12 +20,13 @@ import org.jspecify.annotations.Nullable;
 public record WatchRequest(List<Selector> selectors, boolean isInitial, long first, boolean hasPrevious) {
     /** A query parameter that selects a key, prefix or lock. */
     record Selector(String name, @Nullable Key key) {
-        boolean isPrefixOf(Key other) {
-            if (!name.equals("prefix")) {
-                return false;
+        /** Returns whether this selects the key or lock of {@code other}. */
+        boolean covers(Selector other) {
+            if (!name.equals("prefix") || !other.name.equals("key") || other.key == null) {
+                return equals(other);
             }
             byte[] prefix = key == null ? new byte[0] : key.bytes();
-            int mismatch = Arrays.mismatch(prefix, other.bytes());
+            int mismatch = Arrays.mismatch(prefix, other.key.bytes());
             return mismatch < 0 || mismatch == prefix.length;
         }
     }
