@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
@@ -95,7 +96,7 @@ public final class ScriptedCalls implements AutoCloseable {
     private static void settle() {
         while (VIRTUAL_THREADS.getQueuedVirtualThreadCount() > 0
                 || VIRTUAL_THREADS.getMountedVirtualThreadCount() > 0) {
-            Thread.yield();
+            LockSupport.parkNanos(20_000);
         }
     }
 
