@@ -131,7 +131,8 @@ final class LockTest {
             }
         });
         waits.start();
-        Await.until(() -> locks.queue().size() == 2);
+        Await.until(() ->
+                server.requests().stream().anyMatch(request -> request.target().contains("place=103")));
         waits.interrupt();
         waits.join();
         assertThat(failure.get()).hasMessageContaining("interrupted");

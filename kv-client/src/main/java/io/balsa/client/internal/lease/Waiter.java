@@ -20,7 +20,6 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,13 +32,13 @@ import java.util.function.Supplier;
  * <p>Other threads may only wake or cancel it.
  */
 public final class Waiter implements AutoCloseable {
-    /** The real time after which a condition is tested again, in case an internal error has dropped a wake-up. */
+    /** The time after which a condition is tested again, in case an internal error has dropped a wake-up. */
     private static final Duration RECHECK = Duration.ofSeconds(5);
 
     /** The longest wait for the pacer's turn, for the same reason. */
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
 
-    private static final long PAUSE_AFTER_ERROR_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration PAUSE_AFTER_ERROR = Duration.ofSeconds(1);
 
     /** The work that waits. */
     public enum Kind {
@@ -228,21 +227,18 @@ public final class Waiter implements AutoCloseable {
     /** Returns whether the condition became true in time. */
     public boolean await(BooleanSupplier condition, Duration timeMax) {
         TimeLimit time = leases.limit(timeMax);
-        boolean needsTimer = timeMax.isPositive() && !timeMax.equals(TimeLimit.FOREVER);
-        Runnable disarm = needsTimer ? leases.schedule(time.left(), this::wake) : () -> {};
-        try {
-            while (true) {
-                wakeUps.drainPermits();
-                check();
-                if (condition.getAsBoolean()) {
-                    return true;
-                }
-                if (time.isExpired()) {
-                    return false;
-                }
-                block(TimeLimit.min(time.left(), RECHECK).toNanos());
+        while (true) {
+            wakeUps.drainPermits();
+            check();
+            if (condition.getAsBoolean()) {
+                return true;
             }
-        } finally {
+            if (time.isExpired()) {
+                return false;
+            }
+            Duration pause = TimeLimit.min(time.left(), RECHECK);
+            Runnable disarm = leases.schedule(pause, this::wake);
+            block(pause.toNanos());
             disarm.run();
         }
     }
@@ -261,7 +257,9 @@ public final class Waiter implements AutoCloseable {
             }
         };
         try {
-            if (kind == Kind.CALL) {
+            if (Thread.currentThread().isVirtual()) {
+                wakeUps.acquire(); // The JDK never resumes a virtual thread whose timed wait starts with a full heap.
+            } else if (kind == Kind.CALL) {
                 ForkJoinPool.managedBlock(blocker);
             } else {
                 blocker.block();
@@ -285,15 +283,22 @@ public final class Waiter implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // With a full heap, even the pause fails.
     private void repeat(Runnable round, Runnable cleanup) {
+        boolean hasFailed = false;
         while (!isStopped()) {
             try {
+                if (hasFailed) {
+                    Thread.yield();
+                    var _ = Thread.interrupted(); // An observer may have set the flag, which would end every wait.
+                    sleep(PAUSE_AFTER_ERROR);
+                    hasFailed = false;
+                }
                 round.run();
             } catch (RuntimeException | Error failure) {
+                hasFailed = true;
                 if (!isStopped()) {
                     leases.supervisor().report(failure);
-                    var _ = Thread.interrupted(); // An observer may have set the flag, which would end every wait.
-                    LockSupport.parkNanos(PAUSE_AFTER_ERROR_NANOS);
                 }
             }
         }

@@ -10,12 +10,12 @@ import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ public final class SharedWatches extends Supervisor.Task {
     private volatile @Nullable Long promptRequestNanos;
 
     // Guarded by this.
-    private final Map<WatchRequest.Selector, Subscription.Topic> topics = new HashMap<>();
+    private final Map<WatchRequest.Selector, Subscription.Topic> topics = new ConcurrentHashMap<>();
     /** The topics that wait for a stream. They collect while another is starting, so that a burst opens full streams. */
     private final Set<Subscription.Topic> pending = new LinkedHashSet<>();
 
@@ -102,7 +102,7 @@ public final class SharedWatches extends Supervisor.Task {
         try {
             openPending();
         } catch (RuntimeException | Error closedOrOutOfMemory) {
-            watches.supervisor.report(closedOrOutOfMemory); // The next repair tries again.
+            watches.supervisor.report(closedOrOutOfMemory); // The next check tries again.
         }
         return subscription;
     }
@@ -228,7 +228,15 @@ public final class SharedWatches extends Supervisor.Task {
     }
 
     @Override
-    protected synchronized void repair(long unusedNanos) {
+    protected void repair(long unusedNanos) {
+        // Waking a virtual thread blocks while the heap is full, so the supervisor must not wait for this object's
+        // lock.
+        if (!topics.isEmpty()) {
+            watches.timer.arm(Duration.ZERO, this::checkAll);
+        }
+    }
+
+    private synchronized void checkAll() {
         if (watches.isClosing()) {
             return;
         }
