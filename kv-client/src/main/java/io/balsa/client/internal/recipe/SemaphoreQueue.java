@@ -16,8 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Grants the permits of a semaphore: the head of the queue waits until fewer than all are taken. Immutable. */
 public final class SemaphoreQueue {
-    /** A caller that has queued for this long checks whether the others agree on the number of permits. */
-    private static final Duration CHECK_DELAY = Duration.ofMillis(250);
+    /**
+     * A caller that has queued for this long checks whether the others agree on the number of permits. That interrupts its
+     * wait, and so could delay a handoff.
+     */
+    private static final Duration CHECK_DELAY = Duration.ofSeconds(1);
+    /** The same for a caller whose time is up. */
+    private static final Duration CHECK_DELAY_MIN = Duration.ofMillis(250);
 
     private final ClientParts parts;
     private final String name;
@@ -79,7 +84,8 @@ public final class SemaphoreQueue {
 
     private Held awaitHead(Waiter waiter) {
         try (LockAcquisition queued = queue.join(waiter, queueLock)) {
-            Held first = queued.awaitTurn(parts.leases().limit(CHECK_DELAY));
+            long nanos = Math.clamp(waiter.limit().left().toNanos(), CHECK_DELAY_MIN.toNanos(), CHECK_DELAY.toNanos());
+            Held first = queued.awaitTurn(parts.leases().limit(Duration.ofNanos(nanos)));
             if (first != null) {
                 return first;
             }
