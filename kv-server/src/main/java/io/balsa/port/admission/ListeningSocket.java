@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The listening socket of a client port. It stops accepting while too many of its connections are open without being
- * admitted. Otherwise a burst would exhaust the open files before the event loops have applied the limits. Thread-safe.
+ * admitted. Otherwise a burst would exhaust the open files before the event loops have applied the limits.
+ *
+ * <p>It also stops while a few wait for their event loop. An overloaded loop thus serves the connections that it has, and their
+ * renewals, between any two groups of new ones. The others wait in the kernel's backlog. Thread-safe.
  */
 public final class ListeningSocket {
     /** The accepted connections that may wait for their event loop, or for being closed. */
@@ -19,6 +22,10 @@ public final class ListeningSocket {
 
     private final int unadmittedMax;
     private final Set<Channel> unadmitted = new HashSet<>();
+    /** Those of them that wait for their event loop. */
+    private final Set<Channel> undecided = new HashSet<>();
+
+    private boolean isPaused;
     private @Nullable Channel socket;
 
     /** @param reserveSize the connections that may stay open without being admitted */
@@ -43,19 +50,29 @@ public final class ListeningSocket {
 
     private synchronized void accepted(Channel connection) {
         unadmitted.add(connection);
-        var _ = connection.closeFuture().addListener(closed -> forget(connection));
-        if (unadmitted.size() >= unadmittedMax) {
+        undecided.add(connection);
+        var _ = connection.closeFuture().addListener(closed -> admitted(connection));
+        if (isFull()) {
+            isPaused = true;
             connection.parent().config().setAutoRead(false);
         }
     }
 
-    /** Records that a connection counts toward the connection limit from now on. */
-    public void admitted(Channel connection) {
-        forget(connection);
+    private boolean isFull() {
+        return unadmitted.size() >= unadmittedMax || undecided.size() >= UNDECIDED_MAX;
     }
 
-    private synchronized void forget(Channel connection) {
-        if (unadmitted.remove(connection) && unadmitted.size() == unadmittedMax - 1) {
+    /** Records that a connection counts toward the connection limit from now on, or has closed. */
+    public synchronized void admitted(Channel connection) {
+        unadmitted.remove(connection);
+        reserved(connection);
+    }
+
+    /** Records that a connection stays open in the reserve. */
+    public synchronized void reserved(Channel connection) {
+        undecided.remove(connection);
+        if (isPaused && !isFull()) {
+            isPaused = false;
             Channel listening = connection.parent();
             listening.eventLoop().execute(() -> resume(listening));
         }
@@ -63,7 +80,8 @@ public final class ListeningSocket {
 
     /** Runs on the accepting thread, because Netty can lose a change from another one. */
     private synchronized void resume(Channel listening) {
-        listening.config().setAutoRead(unadmitted.size() < unadmittedMax);
+        isPaused = isFull();
+        listening.config().setAutoRead(!isPaused);
     }
 
     /**

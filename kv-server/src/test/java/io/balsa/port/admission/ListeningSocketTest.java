@@ -37,7 +37,15 @@ final class ListeningSocketTest {
                 clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
                 SOON.until(() -> !accepted.isEmpty());
             }
-            await().during(Duration.ofMillis(200)).until(() -> accepted.size() >= RESERVE + 32);
+            await().during(Duration.ofMillis(200)).until(() -> accepted.size() >= 32);
+            assertThat(accepted)
+                    .as("connections that wait for their event loop")
+                    .hasSizeLessThanOrEqualTo(1 + 32 + 16);
+
+            await().during(Duration.ofMillis(200)).until(() -> {
+                accepted.forEach(listening::reserved);
+                return accepted.size() >= RESERVE + 32;
+            });
             assertThat(accepted).hasSizeLessThanOrEqualTo(1 + RESERVE + 32 + 16); // NIO accepts up to 16 at once.
 
             for (int i = 0; i < CLIENTS; i++) {

@@ -81,6 +81,8 @@ final class Dispatcher {
         }
         if (budget.exceededLimit() == null) {
             server.listening.admitted(channel);
+        } else {
+            server.listening.reserved(channel);
         }
         Connection connection = new Connection(this, channel, budget);
         connections.put(http, connection);

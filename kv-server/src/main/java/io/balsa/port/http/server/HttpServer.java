@@ -219,7 +219,7 @@ public final class HttpServer {
 
     private static HttpServerOptions options() {
         return new HttpServerOptions()
-                .setAcceptBacklog(1024)
+                .setAcceptBacklog(4096)
                 .setHttp2ClearTextEnabled(false)
                 .setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false)
