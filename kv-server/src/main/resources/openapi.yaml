@@ -1733,6 +1733,10 @@ paths:
           in: header
           description: With `true`, a stream has a `heartbeat` event at its start and after 1.5 seconds of silence, so that a client can detect a hung server.
           schema: {type: string, enum: ['true', 'false']}
+        - name: Raft-Topology
+          in: header
+          description: With `true`, a stream has a `topology` event at its start, and whenever the leader or the members change.
+          schema: {type: string, enum: ['true', 'false']}
         - name: Last-Event-ID
           in: header
           description: The last event ID that the client received. The watch resumes after that event.
@@ -2065,6 +2069,17 @@ paths:
       operationId: status
       tags: [operation]
       summary: Get the status of this server
+      parameters:
+        - name: wait
+          in: query
+          description: |
+            Delays the response until this server knows a leader in a term after `afterTerm`, for at most this long, such as `10s`.
+            The limit is 60s. The response is the status in either case.
+          schema: {type: string, pattern: '^([0-9]{1,9}(\.[0-9]{1,9})?(ms|s|m|h|d)){1,5}$'}
+        - name: afterTerm
+          in: query
+          description: The term of a leader whose successor to wait for. Needs `wait`. Without it, any leader ends the wait.
+          schema: {type: integer, format: int64, minimum: 0}
       responses:
         '200':
           $ref: '#/components/responses/Status'
@@ -2512,6 +2527,7 @@ components:
     Raft-Term-Optional: {description: The Raft term of the responding server., schema: {type: string, pattern: '^[0-9]+$'}}
     Raft-Leader: {description: "The ID of the current leader, if known.", schema: {type: string, pattern: '^n[0-9]+$'}}
     Raft-Slow: {description: "Sent by a follower that is clearly slower than the leader, so that clients can prefer another server.", schema: {type: string}}
+    Raft-Topology: {description: "The leader and the members, as the JSON of a watch's `topology` event. Sent to an authenticated request with `Raft-Topology: true`, while the server has a leader.", schema: {type: string}}
     Raft-Leader-Url: {description: The leader's advertised URL. A follower sends it if the request asked for forwarding., schema: {type: string}}
     Raft-Node: {description: The ID of the responding server., required: true, schema: {type: string, pattern: '^n[0-9]+$'}}
     Raft-Cluster: {description: "The UUID of the cluster that the server serves, or `none`.", required: true, schema: {type: string, pattern: '^([0-9a-f-]{36}|none)$'}}
@@ -2542,6 +2558,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2557,6 +2574,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2572,6 +2590,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Read'}
@@ -2591,6 +2610,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Read'}
@@ -2605,6 +2625,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
         ETag: {$ref: '#/components/headers/ETag-Optional'}
@@ -2626,6 +2647,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2641,6 +2663,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2656,6 +2679,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2670,6 +2694,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2683,6 +2708,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
         ETag: {$ref: '#/components/headers/ETag'}
@@ -2698,6 +2724,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2712,6 +2739,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2726,6 +2754,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2739,6 +2768,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2753,6 +2783,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2768,6 +2799,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2782,6 +2814,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
@@ -2796,6 +2829,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency'}
       content:
@@ -2810,6 +2844,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
       content:
@@ -2824,6 +2859,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
         ETag: {$ref: '#/components/headers/ETag'}
@@ -2841,6 +2877,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
       content:
@@ -2861,6 +2898,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
@@ -2878,6 +2916,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Cluster'}
@@ -2891,6 +2930,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Elections'}
@@ -2904,6 +2944,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Election'}
@@ -2916,6 +2957,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Transferred'}
@@ -2938,6 +2980,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
         Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
       content:
@@ -3018,6 +3061,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Servers'}
@@ -3054,6 +3098,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Location: {$ref: '#/components/headers/Location'}
@@ -3070,6 +3115,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Retry-After: {$ref: '#/components/headers/Retry-After'}
@@ -3086,6 +3132,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
         Retry-After: {$ref: '#/components/headers/Retry-After-Optional'}
@@ -3102,6 +3149,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3126,6 +3174,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3141,6 +3190,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3156,6 +3206,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3171,6 +3222,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3186,6 +3238,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3201,6 +3254,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3216,6 +3270,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3231,6 +3286,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
       content:
@@ -3247,6 +3303,7 @@ components:
         Raft-Leader: {$ref: '#/components/headers/Raft-Leader'}
         Raft-Leader-Url: {$ref: '#/components/headers/Raft-Leader-Url'}
         Raft-Slow: {$ref: '#/components/headers/Raft-Slow'}
+        Raft-Topology: {$ref: '#/components/headers/Raft-Topology'}
         Kv-Write-Since: {$ref: '#/components/headers/Kv-Write-Since'}
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision-Optional'}
         Raft-Consistency: {$ref: '#/components/headers/Raft-Consistency-Optional'}
@@ -3509,7 +3566,7 @@ components:
       type: object
       required: [type]
       properties:
-        type: {type: string, enum: [put, delete, lock, progress, compacted, no-leader, heartbeat]}
+        type: {type: string, enum: [put, delete, lock, progress, compacted, no-leader, heartbeat, topology]}
         revision: {$ref: '#/components/schemas/Revision'}
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
@@ -3526,6 +3583,10 @@ components:
         fence: {description: "The holder's fencing token, or 0 if the lock is free.", type: integer, format: int64, minimum: 0}
         oldest: {description: The oldest revision that a watch can start from., type: integer, format: int64, minimum: 1}
         slow: {description: Present and true if this server is clearly slower than the leader., type: boolean}
+        term: {description: The Raft term of the leader., type: integer, format: int64, minimum: 0}
+        leaderUrl: {description: The leader's advertised URL., type: [string, 'null']}
+        memberUrls: {description: The advertised URLs of the members., type: array, items: {type: string}}
+        clusterId: {type: string}
       if: {type: object}
       then:
         properties: {more: {const: true}}
@@ -3558,6 +3619,10 @@ components:
             required: [type]
             propertyNames: {enum: [type]}
             properties: {type: {const: heartbeat}}
+          - title: The leader and the members; sent only with Raft-Topology
+            required: [type, term, leaderUrl, memberUrls, clusterId]
+            propertyNames: {enum: [type, term, leaderUrl, memberUrls, clusterId]}
+            properties: {type: {const: topology}}
     PreviousInEvent:
       description: |
         The key before this change, or null if it did not exist. Sent with `?previous`, except for the initial state, for

@@ -316,7 +316,7 @@ class DocumentedResponsesTest {
                                 + body));
             }
             await().atMost(Duration.ofMinutes(1)).until(() -> server.node.writes() >= before + (long) batches * writes);
-            assertThat(server.send("POST", "/v1/batch", utf8("{\"operations\":[]}"))
+            assertThat(server.send("POST", "/v1/batch", utf8("{\"operations\":[" + put + "]}"))
                             .status())
                     .isEqualTo(429);
         } finally {

@@ -5,6 +5,7 @@ import io.balsa.node.NodeStatus;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.support.ClusterView;
 import io.balsa.port.http.support.LocalSettings;
+import io.balsa.port.http.support.Topology;
 import io.balsa.report.health.Vitals;
 import io.balsa.report.metrics.Metrics;
 import io.balsa.report.metrics.RequestMeters;
@@ -13,7 +14,6 @@ import io.balsa.report.metrics.StoreView;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 
 /** Writes this server's status as JSON. Thread-safe. */
 public final class ServerJson {
@@ -47,12 +47,7 @@ public final class ServerJson {
         json.nullable("leader", status.leader());
         json.nullable(
                 "leaderUrl", status.leader() == null ? null : cluster.httpUrl().apply(status.leader()));
-        json.beginArray("memberUrls");
-        status.members().stream()
-                .map(member -> cluster.httpUrl().apply(member.id()))
-                .filter(Objects::nonNull)
-                .forEach(json::textElement);
-        json.endArray();
+        Topology.memberUrls(json, cluster, status);
         json.field("term", status.term());
         json.field("revision", status.state().revision());
         json.field("firstLogIndex", status.log().firstIndex());

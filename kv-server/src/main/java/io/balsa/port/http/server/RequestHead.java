@@ -15,6 +15,7 @@ public final class RequestHead {
     private static final CharSequence AUTHORIZATION = Headers.of("Authorization");
     private static final CharSequence FETCH_SITE = Headers.of("Sec-Fetch-Site");
     private static final CharSequence FORWARD = Headers.of("Raft-Forward");
+    private static final CharSequence TOPOLOGY = Headers.of("Raft-Topology");
     private static final CharSequence HEARTBEAT = Headers.of("Watch-Heartbeat");
     private static final CharSequence IDEMPOTENCY_KEY = Headers.of("Idempotency-Key");
     private static final CharSequence IDEMPOTENCY_SINCE = Headers.of("Idempotency-Since");
@@ -175,6 +176,11 @@ public final class RequestHead {
     /** Returns whether {@code Watch-Heartbeat} is set. */
     public boolean wantsHeartbeats() {
         return "true".equalsIgnoreCase(last(HEARTBEAT));
+    }
+
+    /** Returns whether {@code Raft-Topology} is set. */
+    public boolean wantsTopology() {
+        return "true".equalsIgnoreCase(headers.get(TOPOLOGY));
     }
 
     /** Returns why a write cannot obey one of the headers, or null if there is no such header. */

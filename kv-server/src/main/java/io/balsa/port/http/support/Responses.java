@@ -22,6 +22,7 @@ public final class Responses {
     private static final CharSequence RAFT_LEADER_URL = Headers.of("Raft-Leader-Url");
     private static final CharSequence RAFT_CONSISTENCY = Headers.of("Raft-Consistency");
     private static final CharSequence RAFT_SLOW = Headers.of("Raft-Slow");
+    private static final CharSequence RAFT_TOPOLOGY = Headers.of("Raft-Topology");
     private static final CharSequence TRUE = Headers.of("true");
     private static final CharSequence LINEARIZABLE = Headers.of("linearizable");
     private static final CharSequence LEASE = Headers.of("lease");
@@ -31,6 +32,7 @@ public final class Responses {
 
     public final Node node;
     public final Authenticator callers;
+    public final Topology topology;
 
     private final ClusterView cluster;
     private final SpaceStatus spaceStatus;
@@ -50,6 +52,7 @@ public final class Responses {
     public Responses(ClusterView cluster, SpaceStatus spaceStatus) {
         this.node = cluster.node();
         this.callers = new Authenticator(node);
+        this.topology = new Topology(cluster);
 
         this.cluster = cluster;
         this.spaceStatus = spaceStatus;
@@ -77,6 +80,15 @@ public final class Responses {
         if (url != null) {
             exchange.response().header(RAFT_LEADER_URL, url);
         }
+        if (exchange.head().wantsTopology()
+                && maySeeMembers(exchange)
+                && !topology.current().isEmpty()) {
+            exchange.response().header(RAFT_TOPOLOGY, topology.current());
+        }
+    }
+
+    private boolean maySeeMembers(Exchange exchange) {
+        return !node.access().isAuthEnabled() || user(exchange) != null;
     }
 
     /** Returns whether clients should prefer another server. */

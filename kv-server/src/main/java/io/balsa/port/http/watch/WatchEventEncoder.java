@@ -5,8 +5,10 @@ import io.balsa.kv.KeyValue;
 import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.support.CommonParameters;
 import io.balsa.port.http.support.KeyJson;
+import io.balsa.port.http.support.Topology;
 import io.balsa.port.watch.WatchEvent;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Encodes watch events as JSON lines or Server-Sent Events. Client data cannot break the framing, because JSON escapes
@@ -77,6 +79,11 @@ final class WatchEventEncoder {
     ByteBuffer heartbeat(boolean asEvent) {
         begin("heartbeat");
         return end("heartbeat", asEvent, -1);
+    }
+
+    ByteBuffer topology(String encoded, boolean asEvent) {
+        return StandardCharsets.UTF_8.encode(
+                asEvent ? "event: " + Topology.TYPE + "\ndata: " + encoded + "\n\n" : encoded + "\n");
     }
 
     private void begin(String type) {

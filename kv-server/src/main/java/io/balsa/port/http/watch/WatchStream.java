@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A streaming watch, which continues until the client disconnects or the server stops. Owned by its event loop. */
@@ -22,10 +23,12 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     private final boolean asEvents;
     private final boolean previous;
     private final boolean hasHeartbeats;
+    private final Supplier<String> topology;
     private final Runnable auditDenial;
     private final BooleanSupplier isServerSlow;
     private final @Nullable Watch watch;
     private @Nullable ResponseStream stream;
+    private String reportedTopology = "";
     private boolean hasReportedSlow;
     private boolean hasWrittenSinceTick;
     private long silentSinceMillis;
@@ -36,6 +39,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
             boolean asEvents,
             boolean previous,
             boolean hasHeartbeats,
+            Supplier<String> topology,
             BooleanSupplier isServerSlow,
             Runnable auditDenial,
             Function<Watcher, @Nullable Watch> open) {
@@ -43,6 +47,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
         this.asEvents = asEvents;
         this.previous = previous;
         this.hasHeartbeats = hasHeartbeats;
+        this.topology = topology;
         this.auditDenial = auditDenial;
         this.isServerSlow = isServerSlow;
         this.watch = open.apply(this);
@@ -74,6 +79,11 @@ final class WatchStream implements ResponseStream.Source, Watcher {
 
     @Override
     public void tick(long nowMillis) {
+        String current = topology.get();
+        if (!current.isEmpty() && !current.equals(reportedTopology) && isReady()) {
+            reportedTopology = current;
+            write(encoder.topology(current, asEvents));
+        }
         if (hasHeartbeats && !hasWrittenSinceTick && nowMillis - silentSinceMillis >= HEARTBEAT_MILLIS && isReady()) {
             write(encoder.heartbeat(asEvents));
         }
