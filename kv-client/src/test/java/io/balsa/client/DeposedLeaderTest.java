@@ -3,6 +3,7 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Response;
+import io.balsa.client.internal.net.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +41,7 @@ final class DeposedLeaderTest {
 
     /** Responds as a leader to which leadership was transferred, so that writes keep waiting for its predecessor. */
     private static Response leading(FakeServer.Request request, int term) {
-        Response response = request.target().equals("/v1/status")
+        Response response = request.isStatus()
                 ? Response.json(
                         200,
                         "{\"id\":\"n\",\"role\":\"leader\",\"term\":" + term + ",\"transferTerm\":" + term
@@ -73,11 +74,12 @@ final class DeposedLeaderTest {
 
     @Test
     void watchMovesWithTheCalls() {
+        ClientInternals.calls(client).endpoints().settleAt(Endpoint.parse(first.url()));
         var _ = client.watchAsync(Watched.prefix(""), changes -> {});
         Await.until(() -> count(first, "/v1/watch") == 1);
 
         var unusedToo = failOverWithAWriteInFlight();
-
+        clock.advance(Duration.ofMillis(500));
         Await.until(() -> count(second, "/v1/watch") > 0);
     }
 

@@ -52,8 +52,8 @@ public final class FakeServer implements AutoCloseable {
      * @param body the text, or one character per byte of a binary batch
      */
     public record Request(String method, String target, String writeId, Map<String, String> headers, String body) {
-        boolean isStatus() {
-            return target.equals("/v1/status");
+        public boolean isStatus() {
+            return target.startsWith("/v1/status");
         }
 
         /** Returns whether this is the request that examines a slow or failed status query. */

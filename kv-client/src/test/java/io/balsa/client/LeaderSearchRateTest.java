@@ -3,21 +3,26 @@ package io.balsa.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Response;
+import io.balsa.client.ScriptedCalls.Sent;
 import io.balsa.client.internal.net.Endpoint;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When a silent leader causes a search, which every client of a large fleet would start at the same time. */
+/** What a silent leader costs in requests, which every client of a large fleet would send at the same time. */
 final class LeaderSearchRateTest {
-    private final ScriptedCalls client = new ScriptedCalls(false, ScriptedCalls.FIRST, ScriptedCalls.SECOND);
+    private static final CallOption PATIENT = CallOption.deadline(Duration.ofMinutes(1));
+    private static final String WAITING = "/v1/status?afterTerm=2&wait=1000ms";
+
+    private final ScriptedCalls client =
+            new ScriptedCalls(false, ScriptedCalls.FIRST, ScriptedCalls.SECOND, ScriptedCalls.THIRD);
     private final Endpoint leader = Endpoint.parse(ScriptedCalls.FIRST);
 
     @BeforeEach
     void knowTheLeader() {
         client.endpoints.setLeader(leader);
+        client.endpoints.recordTerm(leader, 2);
     }
 
     @AfterEach
@@ -25,89 +30,121 @@ final class LeaderSearchRateTest {
         client.close();
     }
 
-    private void renew(Duration deadline) {
-        var _ = client.parts
-                .leases()
-                .renew(
-                        1,
-                        client.calls.cluster(),
-                        deadline,
-                        client.parts.leases().newJob());
-        client.next("/v1/leases/1/keepalive");
+    private static Response status(String role, long term, Endpoint named) {
+        return Response.json(200, """
+                {"id":"n1","role":"%s","term":%d,"leader":"n2","leaderUrl":"%s","commitIndex":1,"lastApplied":1,
+                 "revision":1}""".formatted(role, term, named));
     }
 
-    private void confirmTheLeader(List<ScriptedCalls.Sent> search) {
-        assertThat(search).hasSize(2);
-        search.forEach(query -> query.respond(
-                Response.json(200, """
-                {"id":"n1","role":"%s","term":2,"commitIndex":1,"lastApplied":1,"revision":1}""".formatted(query.endpoint.equals(leader) ? "leader" : "follower"))));
+    private Sent put() {
+        var _ = client.put("k", PATIENT, CallOption.exactlyOnce());
+        return client.next("/v1/kv/k");
+    }
+
+    private Sent waitingQuery() {
+        client.advanceMillis(130);
+        Sent query = client.next(WAITING);
+        assertThat(query.endpoint).isNotEqualTo(leader);
+        return query;
     }
 
     @Test
-    void aSilentRenewalStartsNoSearchAndMovesToAnotherServer() {
-        renew(Duration.ofSeconds(4));
-
-        client.advanceMillis(740);
+    void oneWaitingRequestReportsTheSuccessor() {
+        var _ = put();
+        Sent query = waitingQuery();
+        client.advanceMillis(500);
         assertThat(client.rest()).isEmpty();
 
-        client.advanceMillis(20);
-        assertThat(client.next("/v1/leases/1/keepalive").endpoint).isNotEqualTo(leader);
+        query.respond(status("leader", 3, query.endpoint));
+        assertThat(client.next("/v1/kv/k").endpoint).isEqualTo(query.endpoint);
         assertThat(client.rest()).isEmpty();
+    }
+
+    @Test
+    void aSuccessorThatAFollowerNamesIsAskedOnce() {
+        var _ = put();
+        Sent query = waitingQuery();
+        Endpoint successor = client.endpoints.all().stream()
+                .filter(server -> !server.equals(leader) && !server.equals(query.endpoint))
+                .findFirst()
+                .orElseThrow();
+        query.respond(status("follower", 3, successor));
+        client.next("/v1/status").respond(status("leader", 3, successor));
+        assertThat(client.next("/v1/kv/k").endpoint).isEqualTo(successor);
+        assertThat(client.rest()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatIsOnlyWaitingForItsDiskKeepsTheWrite() {
+        var _ = put();
+        Sent query = waitingQuery();
+        client.advanceMillis(1_000);
+        query.respond(status("follower", 2, leader));
+        Sent test = client.next("/v1/status");
+        assertThat(test.endpoint).isEqualTo(leader);
+        test.respond(status("leader", 2, leader));
+        assertThat(client.rest()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatIsOutOfReachIsReachedThroughTheFollower() {
+        var _ = put();
+        Sent query = waitingQuery();
+        client.advanceMillis(1_000);
+        query.respond(status("follower", 2, leader));
+        client.next("/v1/status");
+        client.advanceMillis(260);
+        assertThat(client.next("/v1/kv/k").endpoint).isEqualTo(query.endpoint);
     }
 
     @Test
     void aSearchEndsWithItsLastCall() {
         var _ = client.put("k", CallOption.deadline(Duration.ofSeconds(2)));
         client.advanceMillis(4_000);
-        assertThat(client.rest()).anyMatch(sent -> sent.target.equals("/v1/status"));
-
+        assertThat(client.rest()).anyMatch(sent -> sent.target.equals(WAITING));
         client.advanceMillis(60_000);
         assertThat(client.rest()).isEmpty();
     }
 
-    @Test
-    void aPromptConfirmationIsRepeatedButASlowOneDelaysTheNextSearch() {
-        var _ = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
-        client.next("/v1/kv/k");
-        client.advanceMillis(130);
-        confirmTheLeader(client.rest());
-        client.advanceMillis(350);
-        confirmTheLeader(client.rest());
-        client.advanceMillis(1_500);
+    /** Lets a write take 400 ms, and the search that it has started end. */
+    private void stallOnce() {
+        Sent put = put();
+        Sent query = waitingQuery();
+        client.advanceMillis(270);
+        put.respond(Response.written(2));
+        client.advanceMillis(730);
+        query.respond(status("follower", 2, leader));
         assertThat(client.rest()).isEmpty();
-        client.advanceMillis(600);
-        assertThat(client.rest()).hasSize(2);
     }
 
-    /** Lets a search take about 300 ms, which starts a pause of 2.4 s. */
-    private void stallOnce() {
-        var _ = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
-        ScriptedCalls.Sent put = client.next("/v1/kv/k");
-        client.advanceMillis(420);
-        confirmTheLeader(client.rest());
-        put.respond(Response.written(2));
+    @Test
+    void aLeaderThatStaysAsSlowCausesNoFurtherSearch() {
+        stallOnce();
+        for (int i = 0; i < 50; i++) {
+            Sent put = put();
+            client.advanceMillis(400);
+            put.respond(Response.written(2));
+        }
+        assertThat(client.rest()).isEmpty();
     }
 
     @Test
     void aWriteNoticesAHangSoonAfterAStall() {
         stallOnce();
-        var _ = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
-        client.next("/v1/kv/k");
-        client.advanceMillis(500);
+        var _ = put();
+        client.advanceMillis(700);
         assertThat(client.rest()).isEmpty();
-        client.advanceMillis(200);
-        assertThat(client.rest()).hasSize(2);
+        var _ = waitingQuery();
     }
 
     @Test
     void aWriteAfterAStallSearchesAsSoonAsAnotherServerHasALaterTerm() {
         stallOnce();
-        var _ = client.put("k", CallOption.deadline(Duration.ofMinutes(1)));
-        client.next("/v1/kv/k");
+        var _ = put();
         client.advanceMillis(300);
         assertThat(client.rest()).isEmpty();
         client.endpoints.recordTerm(Endpoint.parse(ScriptedCalls.SECOND), 3);
         client.advanceMillis(50);
-        assertThat(client.rest()).hasSize(2);
+        client.next(WAITING);
     }
 }

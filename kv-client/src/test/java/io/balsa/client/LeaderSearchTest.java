@@ -114,7 +114,7 @@ final class LeaderSearchTest {
     }
 
     private static boolean isQuestion(Request request) {
-        return request.target().equals("/v1/status");
+        return request.isStatus();
     }
 
     private static Response status(String role, @Nullable String leaderUrl) {

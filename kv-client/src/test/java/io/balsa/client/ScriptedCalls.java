@@ -35,6 +35,7 @@ public final class ScriptedCalls implements AutoCloseable {
     static final Duration DEADLINE = Duration.ofSeconds(4);
     public static final String FIRST = "http://first:1";
     public static final String SECOND = "http://second:1";
+    public static final String THIRD = "http://third:1";
 
     private static final VirtualThreadSchedulerMXBean VIRTUAL_THREADS =
             ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
@@ -46,7 +47,16 @@ public final class ScriptedCalls implements AutoCloseable {
     private final Queue<Sent> unseen = new ConcurrentLinkedQueue<>();
 
     public ScriptedCalls(boolean usesSessions, String... urls) {
-        endpoints = new Endpoints(Arrays.stream(urls).map(Endpoint::parse).toList(), false, true, clock::nanoTime);
+        this(usesSessions, false, urls);
+    }
+
+    /** Returns a client without write sessions that uses the members which the servers name. */
+    public static ScriptedCalls discovering(String... urls) {
+        return new ScriptedCalls(false, true, urls);
+    }
+
+    private ScriptedCalls(boolean usesSessions, boolean learns, String... urls) {
+        endpoints = new Endpoints(Arrays.stream(urls).map(Endpoint::parse).toList(), learns, true, clock::nanoTime);
         CallOptions defaults =
                 new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0, usesSessions);
         calls = new Calls(
@@ -158,10 +168,10 @@ public final class ScriptedCalls implements AutoCloseable {
             reply.complete(new HttpTransport.Reply(
                     response.status(),
                     "",
-                    "",
+                    response.headers().getOrDefault("Retry-After", ""),
                     -1,
                     since,
-                    "",
+                    response.headers().getOrDefault("Raft-Leader-Url", ""),
                     "",
                     response.body().getBytes(StandardCharsets.UTF_8),
                     false));

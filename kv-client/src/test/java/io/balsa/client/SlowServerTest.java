@@ -21,7 +21,7 @@ final class SlowServerTest {
         Response status = Response.json(200, """
                 {"id":"n1","role":"%s","term":%d,"leader":"n2","leaderContactMillis":20,
                  "commitIndex":1,"lastApplied":1,"revision":1}""".formatted(role, term));
-        return request -> request.target().equals("/v1/status") ? status : otherwise;
+        return request -> request.isStatus() ? status : otherwise;
     }
 
     @Test

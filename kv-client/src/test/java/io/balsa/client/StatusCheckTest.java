@@ -51,7 +51,8 @@ final class StatusCheckTest {
     void writesThatWaitForALeaderSearchKeepTheirOrder() {
         try (ScriptedCalls fresh = new ScriptedCalls(true, ScriptedCalls.FIRST, ScriptedCalls.SECOND)) {
             var puts = List.of(fresh.put("one"), fresh.put("two"), fresh.put("three"));
-            fresh.rest().forEach(query -> query.respond(OFFER));
+            fresh.next(STATUS).respond(OFFER);
+            fresh.next(STATUS).respond(OFFER);
             fresh.next("/v1/kv/one").respond(Response.written(1));
             assertThat(fresh.next("/v1/batch").body).containsSubsequence("two", "three");
             assertThat(puts.get(0)).isCompleted();
@@ -164,8 +165,8 @@ final class StatusCheckTest {
         assertThat(client.put("k", CallOption.deadline(Duration.ofMinutes(1)))).isNotDone();
         client.advanceMillis(10_500);
         List<Sent> queries = client.rest();
-        assertThat(queries).hasSize(12).allMatch(sent -> sent.request.method().equals("GET"));
-        queries.get(11).respond(OFFER);
+        assertThat(queries).hasSize(11).allMatch(sent -> sent.request.method().equals("GET"));
+        queries.getLast().respond(OFFER);
         assertThat(client.next(PUT).id()).isEqualTo("1@7");
     }
 

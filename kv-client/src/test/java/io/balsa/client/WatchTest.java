@@ -111,19 +111,50 @@ final class WatchTest {
 
     @Test
     void watchLeavesAServerWithinFiveSecondsOfItsLastHeartbeat() throws Exception {
-        FakeStream.Script hangs =
-                (target, out) -> out.raw("{\"type\":\"heartbeat\"}\n{\"type\":\"progress\",\"revision\":57}\n")
+        FakeStream.Script hangs = (target, out) -> {
+            if (!target.equals("/version")) {
+                out.raw("{\"type\":\"heartbeat\"}\n{\"type\":\"progress\",\"revision\":57}\n")
                         .hang();
+            }
+        };
         List<FakeStream> servers = List.of(server(hangs), server(hangs));
         ManualClock clock = new ManualClock();
         opened(clock.client(servers.get(0).url(), servers.get(1).url()).build()).watch(Watched.prefix(""), heard);
         heard.expect("progress 57");
-        Await.until(() -> !clock.delays().isEmpty());
+        Await.until(() -> clock.delays().contains(Duration.ofSeconds(15)));
 
         clock.advance(Duration.ofMillis(4_900));
 
         heard.expect("progress 57");
-        assertThat(servers).allMatch(server -> server.requests().size() == 1);
+        assertThat(servers).extracting(server -> server.requests().size()).containsExactlyInAnyOrder(1, 2);
+    }
+
+    @Test
+    void silentWatchKeepsItsConnectionWhileAllServersAreAsLate() throws Exception {
+        CountDownLatch recovered = new CountDownLatch(1);
+        FakeStream.Script late = (target, out) -> {
+            if (target.equals("/version")) {
+                out.hang();
+            }
+            out.raw("{\"type\":\"heartbeat\"}\n").progress(57);
+            recovered.await();
+            out.put(58, "a").hang();
+        };
+        List<FakeStream> servers = List.of(server(late), server(late));
+        ManualClock clock = new ManualClock();
+        opened(clock.client(servers.get(0).url(), servers.get(1).url()).build()).watch(Watched.prefix(""), heard);
+        heard.expect("progress 57");
+        Await.until(() -> clock.delays().contains(Duration.ofSeconds(15)));
+
+        for (int second = 0; second < 12; second++) {
+            clock.advance(Duration.ofSeconds(1));
+        }
+        recovered.countDown();
+
+        heard.expect("58 +a");
+        assertThat(servers.stream().flatMap(server -> server.requests().stream()))
+                .filteredOn(target -> target.startsWith("/v1/watch"))
+                .hasSize(1);
     }
 
     @Test

@@ -34,15 +34,21 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts all members at once and waits for the first acknowledged write. */
     public static Cluster start(ServerKind kind, int size, Tuning tuning, Path parent) throws IOException {
-        return launch(kind, size, tuning, parent, false);
+        return launch(kind, size, tuning, parent, false, List.of());
+    }
+
+    /** Starts servers that get only the CPU time which their clients leave, as if those had machines of their own. */
+    public static Cluster startWithLowPriority(ServerKind kind, int size, Path parent) throws IOException {
+        return launch(kind, size, Tuning.DEFAULT, parent, false, List.of("nice", "-n", "10"));
     }
 
     /** Starts a cluster of Balsa, etcd or ZooKeeper whose members reach each other through proxies. */
     public static Cluster startWithProxies(ServerKind kind, int size, Path parent) throws IOException {
-        return launch(kind, size, Tuning.DEFAULT, parent, true);
+        return launch(kind, size, Tuning.DEFAULT, parent, true, List.of());
     }
 
-    private static Cluster launch(ServerKind kind, int size, Tuning tuning, Path parent, boolean proxied)
+    private static Cluster launch(
+            ServerKind kind, int size, Tuning tuning, Path parent, boolean proxied, List<String> wrapper)
             throws IOException {
         Files.createDirectories(parent);
         Cluster cluster = new Cluster(kind, Files.createTempDirectory(parent.toAbsolutePath(), kind.name() + "-"));
@@ -52,7 +58,9 @@ public final class Cluster implements AutoCloseable {
             List<Address> advertised = proxied ? cluster.startProxies(addresses) : addresses;
             for (Address address : addresses) {
                 Files.createDirectories(address.directory());
-                cluster.members.add(new Member(address, kind.prepare(address, advertised, tuning)));
+                List<String> command = new ArrayList<>(wrapper);
+                command.addAll(kind.prepare(address, advertised, tuning));
+                cluster.members.add(new Member(address, command));
             }
             cluster.startAll(tuning);
         } catch (IOException | RuntimeException e) {

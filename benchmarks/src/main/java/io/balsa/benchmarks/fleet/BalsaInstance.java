@@ -1,7 +1,6 @@
 package io.balsa.benchmarks.fleet;
 
 import io.balsa.benchmarks.fleet.HttpConnection.Reply;
-import io.balsa.benchmarks.fleet.Pools.Lane;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
@@ -9,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
@@ -20,9 +18,9 @@ final class BalsaInstance extends Instance {
     private static final long RENEWAL_NANOS = TTL.toNanos() / 4;
     private static final long TRUSTED_NANOS = TTL.toNanos() / 3 * 2;
     private static final Duration DEADLINE = Duration.ofSeconds(5);
-    private static final Duration WAIT_DEADLINE = Duration.ofSeconds(50);
+
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
+
     private static final String TTL_JSON = "{\"ttl\":\"" + TTL.toSeconds() + "s\"}";
     private static final Pattern LEASE_ID = Pattern.compile("\"(?:lease|fence)\":(\\d+)");
 
@@ -34,14 +32,12 @@ final class BalsaInstance extends Instance {
     private final List<Lease> leases = new ArrayList<>();
     private Runnable wakeRegistration = () -> {};
     private Runnable wakeCandidacy = () -> {};
-    private boolean isPolling;
-    private boolean hasOutlastedPoll;
 
     BalsaInstance(int number, int elections, Router router, Semaphore lossesToLog) {
         super(number, elections);
         this.lossesToLog = lossesToLog;
         this.router = router;
-        this.watch = new SharedWatch(router, REGISTRY + number, () -> {
+        this.watch = new SharedWatch(router, REGISTRY + number, election, () -> {
             wakeRegistration.run();
             wakeCandidacy.run();
         });
@@ -51,9 +47,7 @@ final class BalsaInstance extends Instance {
     void start() {
         new BalsaWatch(router, "prefix=" + CONFIG, this::onWatchData, isOpen -> watches = isOpen).connect();
         campaign();
-        watch.connect();
         register();
-        router.arm(Duration.ofSeconds(1), () -> router.keepPolling(() -> !leads));
     }
 
     /** Repeats a write until a server responds. */
@@ -69,7 +63,7 @@ final class BalsaInstance extends Instance {
     }
 
     private void send(String request, RetryPacer.Job job, Consumer<Reply> then) {
-        router.call(new Router.Call(Lane.MAIN, request, DEADLINE, job, reply -> {
+        router.call(new Router.Call(false, request, DEADLINE, job, reply -> {
             if (reply.status() == 0) {
                 job.retry(TimeLimit.FOREVER, () -> send(request, job, then));
             } else {
@@ -100,7 +94,6 @@ final class BalsaInstance extends Instance {
         /** A revision at which a response has shown the key to exist. */
         private long presentAtRevision = -1;
 
-        private long probeAtNanos;
         private boolean isWriting;
         private boolean isWritten;
 
@@ -111,6 +104,7 @@ final class BalsaInstance extends Instance {
                 router.arm(PAUSE, BalsaInstance.this::register);
             });
             wakeRegistration = this::step;
+            watch.start();
             lease.report(at -> step());
         }
 
@@ -120,8 +114,7 @@ final class BalsaInstance extends Instance {
             }
             boolean isMissing = watch.absentAtRevision > presentAtRevision;
             registeredAtNanos = isWritten && !isMissing ? lease.renewedAtNanos : NEVER;
-            boolean mustProbe = watch.isFailing && System.nanoTime() - probeAtNanos >= 0;
-            if ((isMissing || mustProbe) && !isWriting && lease.leftNanos() > 0) {
+            if (isMissing && !isWriting && lease.leftNanos() > 0) {
                 isWriting = true;
                 String line = "PUT /v1/kv/" + REGISTRY + number + "?lease=" + lease.id;
                 write(line, "If-None-Match: *\r\n", "address", this::written);
@@ -133,7 +126,7 @@ final class BalsaInstance extends Instance {
             if (reply.status() < 300 || reply.status() == 412) {
                 isWritten |= reply.status() < 300;
                 presentAtRevision = reply.revision();
-                probeAtNanos = System.nanoTime() + PROBE_INTERVAL.toNanos();
+
                 step();
             } else {
                 lease.rejected(reply);
@@ -145,84 +138,33 @@ final class BalsaInstance extends Instance {
         obtain("POST /v1/locks/" + election + "?queue", Candidacy::new);
     }
 
-    /** A queue entry. It waits for its lock with one long poll, and then on the watch unless that fails. */
+    /** A queue entry, which waits for its lock on the watch. */
     private final class Candidacy {
         private final Lease entry;
-        private final RetryPacer.Job job = router.pacer.new Job();
-        private Runnable cancelPoll = () -> {};
-        private BooleanSupplier isPollOutdated = () -> false;
-        private boolean isWatching;
+        private boolean isFirst;
 
         Candidacy(Reply queued, long requestedAtNanos) {
+            isFirst = queued.status() == 201;
             entry = new Lease(queued, requestedAtNanos, () -> {
-                cancelPoll.run();
-                job.reset();
-                isPolling = false;
-                isWatching = false;
-                hasOutlastedPoll &= !leads;
                 loseCandidacy();
                 campaign();
             });
-            wakeCandidacy = this::checkWatch;
+            wakeCandidacy = this::lead;
             entry.report(at -> {
                 campaigningAtNanos = at;
-                if (isPolling && isPollOutdated.getAsBoolean()) {
-                    cancelPoll.run();
-                    job.reset();
-                    await();
-                } else {
-                    checkWatch();
-                }
+                lead();
             });
-            if (queued.status() != 201 || !lead()) {
-                await();
+            if (!isFirst) {
+                watch.start();
             }
         }
 
-        private boolean lead() {
-            entry.isHeld = entry.leftNanos() > 0;
-            leads = entry.isHeld;
-            isPolling &= !leads;
-            isWatching &= !leads;
-            return leads;
-        }
-
-        private void checkWatch() {
-            if (isWatching && !(watch.holder == entry.id && lead()) && watch.isFailing) {
-                await();
+        private void lead() {
+            isFirst |= watch.holder == entry.id;
+            if (isFirst && !entry.hasEnded && entry.leftNanos() > 0) {
+                entry.isHeld = true;
+                leads = true;
             }
-        }
-
-        private void await() {
-            if (hasOutlastedPoll) {
-                watch.followLock(election);
-            }
-            isWatching = hasOutlastedPoll && !watch.isFailing;
-            isPolling = !isWatching;
-            if (isWatching) {
-                checkWatch();
-            } else {
-                poll();
-            }
-        }
-
-        private void poll() {
-            long changes = router.routeChanges();
-            long start = System.nanoTime();
-            isPollOutdated = () ->
-                    router.routeChanges() != changes && System.nanoTime() - start > router.pacer.newConnectionNanos();
-            String request = router.pools.request("GET /v1/locks/" + election + "?place=" + entry.id + "&wait=20s", "");
-            cancelPoll = router.call(new Router.Call(Lane.LOCK_WAIT, request, WAIT_DEADLINE, job, reply -> {
-                if (reply.status() == 409) {
-                    job.reset();
-                    hasOutlastedPoll = true;
-                    await();
-                } else if (reply.status() == 404) {
-                    entry.rejected(reply);
-                } else if (reply.status() != 200 || !lead()) {
-                    job.retry(TimeLimit.FOREVER, this::await);
-                }
-            }));
         }
     }
 
@@ -291,12 +233,14 @@ final class BalsaInstance extends Instance {
             long sentAt = System.nanoTime();
             long holderPauseNanos = Math.min(RENEWAL_NANOS / 4, Math.max(leftNanos(), DEADLINE.toNanos()) / 10);
             job.pauseAtMost(isHeld ? holderPauseNanos : RENEWAL_NANOS);
-            Duration deadline = leftNanos() > 0 ? TimeLimit.min(DEADLINE, Duration.ofNanos(leftNanos())) : DEADLINE;
-            String request = router.pools.request("POST /v1/leases/" + id + "/keepalive", "");
-            router.call(new Router.Call(Lane.RENEWALS, request, deadline, job, reply -> {
+            job.mayWait = !isHeld;
+            Duration deadline = Duration.ofNanos(isHeld ? leftNanos() : TRUSTED_NANOS);
+            String request = router.pools.request(
+                    "POST /v1/leases/" + id + "/keepalive?timeout=" + Math.max(1, deadline.toMillis()) + "ms", "");
+            router.call(new Router.Call(true, request, deadline, job, reply -> {
                 if (reply.status() == 0) {
                     job.retry(isHeld ? Duration.ofNanos(leftNanos()) : TimeLimit.FOREVER, this::renew);
-                } else if (reply.status() == 200 && !hasEnded) {
+                } else if (reply.status() == 200 && !hasEnded && !(isHeld && leftNanos() <= 0)) {
                     renewed(sentAt);
                 } else {
                     rejected(reply);

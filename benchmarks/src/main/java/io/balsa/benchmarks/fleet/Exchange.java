@@ -7,9 +7,6 @@ import java.util.function.Consumer;
 interface Exchange {
     void send(String request, Consumer<Reply> then);
 
-    /** Returns whether its connection is established. */
-    boolean isOpen();
-
-    /** Abandons the request. */
-    void close();
+    /** Abandons the request, whose connection waits a while for the response. */
+    void abandon();
 }

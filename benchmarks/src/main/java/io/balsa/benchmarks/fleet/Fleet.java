@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /** The {@link Generator} processes of one fleet. */
 final class Fleet implements AutoCloseable {
-    /** With up to sixteen connections for each instance under overload, a generator stays below 20,000 open files. */
-    private static final int INSTANCES_PER_GENERATOR = 1_250;
+    /** With up to eight connections for each instance under overload, a generator stays below 20,000 open files. */
+    private static final int INSTANCES_PER_GENERATOR = 2_500;
 
     final int size;
     final int elections;

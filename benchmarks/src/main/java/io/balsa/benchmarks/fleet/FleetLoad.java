@@ -5,7 +5,6 @@ import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.cluster.ServerKind;
-import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.fleet.FleetTrial.Fault;
 import io.balsa.benchmarks.report.Markdown;
 import java.io.IOException;
@@ -142,7 +141,7 @@ public final class FleetLoad implements Callable<Integer> {
     private boolean measure(InstanceKind kind, int size, ServerKind servers, String column)
             throws IOException, InterruptedException {
         Duration rampUp = Duration.ofSeconds(rampUpSeconds);
-        try (Cluster cluster = Cluster.start(servers, 3, Tuning.DEFAULT, work)) {
+        try (Cluster cluster = Cluster.startWithLowPriority(servers, 3, work)) {
             cluster.awaitAllServing();
             try (Fleet fleet = new Fleet(kind, secrets, size, elections, rampUp, cluster.addresses())) {
                 Store store = new Store(

@@ -56,6 +56,7 @@ final class FleetTrial {
     private final Store store;
     private final BiConsumer<String, String> results;
     private long latenessNanos;
+    private int changes;
 
     /** Creates a trial that passes the name and the value of each figure to {@code results}. */
     FleetTrial(Cluster cluster, Fleet fleet, Store store, BiConsumer<String, String> results) {
@@ -81,8 +82,6 @@ final class FleetTrial {
 
     /** Measures the idle fleet, and then single changes. Returns whether it has lost nothing since its start. */
     boolean idle(Duration window) throws IOException, InterruptedException {
-        census(0, 0);
-        latenessNanos = 0;
         double[] requests = requests();
         Usage before = cluster.usage();
         double compiler = cluster.compilerSeconds();
@@ -101,14 +100,19 @@ final class FleetTrial {
         }
         boolean isIntact = reportLosses("Start and idle", new Census(0, 0, 0, 0, 0, 0, 0), false);
         List<Double> millis = new ArrayList<>();
-        for (int change = 1; change <= CHANGES; change++) {
-            long sentAt = System.nanoTime();
-            store.writeChange(change);
-            Census reached = await(sentAt, change, census -> census.changed() == size, "a change reached only");
-            millis.add((reached.changedAtNanos() - sentAt) / 1e6);
+        for (int i = 0; i < CHANGES; i++) {
+            millis.add(changeMillis());
         }
         results.accept("One change reaches everyone, ms", Markdown.spread(Spread.of(millis)));
         return isIntact;
+    }
+
+    /** Makes a change, and returns the time until every instance has received it. */
+    private double changeMillis() throws IOException, InterruptedException {
+        long sentAt = System.nanoTime();
+        store.writeChange(++changes);
+        Census reached = await(sentAt, changes, census -> census.changed() == size, "a change reached only");
+        return (reached.changedAtNanos() - sentAt) / 1e6;
     }
 
     /** Returns the number of requests that each server has served since its start. */
@@ -150,6 +154,7 @@ final class FleetTrial {
         long begin = System.nanoTime();
         try {
             awaitReady(begin);
+            changeMillis(); // Shows that every watch has resumed.
             add(fault.title + ": all confirmed after, s", secondsSince(begin));
             if (fault == Fault.LEADER_KILL) {
                 cluster.restart(leader);

@@ -31,10 +31,7 @@ enum InstanceKind {
         return switch (this) {
             case BALSA, OTHER ->
                 new BalsaInstance(
-                        number,
-                        elections,
-                        new Router(loop, servers, new Pools(number, loop, servers, security)),
-                        lossesToLog);
+                        number, elections, new Router(loop, servers, new Pools(number, loop, security)), lossesToLog);
             case JAVA -> new JavaInstance(number, elections, servers);
             case ETCD -> new EtcdInstance(number, elections, loop, servers);
         };

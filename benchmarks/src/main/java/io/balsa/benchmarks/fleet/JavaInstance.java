@@ -3,18 +3,25 @@ package io.balsa.benchmarks.fleet;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallInfo;
 import io.balsa.client.CallObserver;
+import io.balsa.client.Changes;
 import io.balsa.client.ClientObserver;
 import io.balsa.client.Held;
 import io.balsa.client.LeaseLoss;
 import io.balsa.client.Registration;
+import io.balsa.client.WatchListener;
 import io.balsa.client.Watched;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** An instance with a real Java client, against which {@link BalsaInstance} is checked. */
 final class JavaInstance extends Instance {
     private final BalsaClient client;
+
+    /** Whether the instance has a queue entry that it has not led with, so that a further one means a lost position. */
+    private final AtomicBoolean isQueued = new AtomicBoolean();
+
     private volatile @Nullable Registration registration;
     private volatile long renewedAtNanos = NEVER;
 
@@ -22,7 +29,7 @@ final class JavaInstance extends Instance {
         super(number, elections);
         client = BalsaClient.builder()
                 .endpoints(servers.stream()
-                        .map(server -> "http://" + server.getAddress().getHostAddress() + ":" + server.getPort())
+                        .map(server -> Router.endpoint(server).url())
                         .toList())
                 .observer(new Renewals())
                 .build();
@@ -30,33 +37,46 @@ final class JavaInstance extends Instance {
 
     @Override
     void start() {
-        new Thread(this::run, "instance-" + number).start();
-    }
-
-    private void run() {
-        client.watch(
-                Watched.prefix(CONFIG).initial(),
-                changes -> changes.changes().forEach(one -> one.now().ifPresent(now -> onWatchData(now.valueText()))));
-        watches = true;
-        client.elect(election, "instance-" + number, this::lead);
-        registration = client.register(REGISTRY + number, "address", TTL);
+        Thread.startVirtualThread(() -> {
+            var _ = client.watchAsync(Watched.prefix(CONFIG).initial(), new Configuration());
+            client.elect(election, "instance-" + number, this::lead);
+            registration = client.register(REGISTRY + number, "address", TTL);
+        });
     }
 
     private void lead(Held held) {
+        isQueued.set(false);
         leads = true;
         held.lost().join();
         loseCandidacy();
     }
 
-    /** A waiting candidate does not show its lease, so the latest renewal stands for both. */
+    /** A waiting candidate does not show its lease, which is renewed with the registration's. */
     @Override
     void refresh() {
         Registration own = registration;
         registeredAtNanos = own != null && own.isConfirmed() ? renewedAtNanos : NEVER;
-        campaigningAtNanos = registeredAtNanos;
+        campaigningAtNanos = leads || isQueued.get() ? registeredAtNanos : NEVER;
     }
 
-    /** Records when the last successful renewal began, and each loss of the registration's lease. */
+    private final class Configuration implements WatchListener {
+        @Override
+        public void changed(Changes changes) {
+            changes.changes().forEach(one -> one.now().ifPresent(now -> onWatchData(now.valueText())));
+        }
+
+        @Override
+        public void progress(long revision) {
+            watches = true;
+        }
+
+        @Override
+        public void disconnected(String reason) {
+            watches = false;
+        }
+    }
+
+    /** Records when the last successful renewal began, and each lost registration or position. */
     private final class Renewals implements ClientObserver {
         @Override
         public CallObserver called(CallInfo call) {
@@ -66,6 +86,8 @@ final class JavaInstance extends Instance {
                 public void ended(@Nullable RuntimeException failure) {
                     if (failure == null && call.kind().equals("keepAlive")) {
                         renewedAtNanos = startNanos;
+                    } else if (failure == null && call.kind().equals("lock") && isQueued.getAndSet(true)) {
+                        lostLeases.incrementAndGet();
                     }
                 }
             };

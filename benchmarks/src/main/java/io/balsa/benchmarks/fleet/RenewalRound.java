@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.fleet;
 
 import io.balsa.benchmarks.fleet.HttpConnection.Reply;
-import io.balsa.benchmarks.fleet.Pools.Lane;
+import io.balsa.client.internal.net.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,19 +14,19 @@ final class RenewalRound {
     private static final String LEASES = "/v1/leases/";
 
     private final Pools pools;
-    private final int server;
+    private final Endpoint server;
     private final Exchange carrier;
     private final List<Renewal> renewals = new ArrayList<>();
 
-    RenewalRound(Pools pools, int server) {
+    RenewalRound(Pools pools, Endpoint server) {
         this.pools = pools;
         this.server = server;
-        this.carrier = pools.take(Lane.RENEWALS, server);
+        this.carrier = pools.take(server);
     }
 
     /** Returns an exchange whose request waits for {@link #send}. */
-    Exchange join(int target) {
-        return target == server ? new Renewal() : pools.take(Lane.RENEWALS, target);
+    Exchange join(Endpoint target) {
+        return target.equals(server) ? new Renewal() : pools.take(target);
     }
 
     void send() {
@@ -37,7 +37,9 @@ final class RenewalRound {
         String body = renewals.stream()
                 .map(renewal -> "{\"op\":\"keepalive\",\"lease\":" + renewal.lease() + "}")
                 .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
-        carrier.send(pools.request("POST /v1/batch", body, "Content-Type: application/json\r\n"), this::received);
+        carrier.send(
+                pools.request("POST /v1/batch?timeout=10s", body, "Content-Type: application/json\r\n"),
+                this::received);
     }
 
     private void received(Reply batch) {
@@ -67,15 +69,10 @@ final class RenewalRound {
         }
 
         @Override
-        public boolean isOpen() {
-            return carrier.isOpen();
-        }
-
-        @Override
-        public void close() {
+        public void abandon() {
             isAbandoned = true;
             if (renewals.stream().allMatch(renewal -> renewal.isAbandoned)) {
-                carrier.close();
+                carrier.abandon();
             }
         }
     }

@@ -1,12 +1,11 @@
 package io.balsa.benchmarks.fleet;
 
-import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The one stream that follows an instance's registered key, and later also its lock. Confined to its event loop. */
+/** The one stream that follows an instance's registered key, and its lock. Confined to its event loop. */
 final class SharedWatch {
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
     private static final Pattern REVISION = Pattern.compile("\"revision\":(\\d+)");
     private static final Pattern FENCE = Pattern.compile("\"fence\":(\\d+)");
 
@@ -14,61 +13,30 @@ final class SharedWatch {
     long absentAtRevision;
     /** The fencing token of the lock's holder, or 0. */
     long holder;
-    /** Whether the stream has been down for long although the servers respond, so that its users must poll. */
-    boolean isFailing;
 
-    private final Router router;
-    private final String keySelector;
     private final Runnable onNews;
-    private BalsaWatch watch;
-    private boolean hasLock;
+    private final BalsaWatch watch;
+    private boolean hasStarted;
     private boolean isLive;
-    private boolean hasWorked;
+
     private boolean hasListedKey;
-    private Runnable cancelCheck = () -> {};
 
-    SharedWatch(Router router, String key, Runnable onNews) {
-        this.router = router;
-        this.keySelector = "key=" + key;
+    SharedWatch(Router router, String key, String lock, Runnable onNews) {
         this.onNews = onNews;
-        this.watch = new BalsaWatch(router, keySelector, this::received, this::changed);
+        this.watch = new BalsaWatch(router, "lock=" + lock + "&key=" + key, this::received, this::changed);
     }
 
-    void connect() {
-        cancelCheck.run();
-        isLive = false;
-        hasListedKey = false;
-        check(System.nanoTime());
-        watch.connect();
-    }
-
-    /** Replaces the stream, unless it already follows the lock. */
-    void followLock(String name) {
-        if (!hasLock) {
-            hasLock = true;
-            watch.close();
-            watch = new BalsaWatch(router, "lock=" + name + "&" + keySelector, this::received, this::changed);
-            connect();
+    /** Opens the stream, unless that has been done. */
+    void start() {
+        if (!hasStarted) {
+            hasStarted = true;
+            watch.connect();
         }
     }
 
     private void changed(boolean isOpen) {
         hasListedKey &= isOpen;
-        if (isLive && !isOpen) {
-            isLive = false;
-            check(System.nanoTime());
-        }
-    }
-
-    private void check(long sinceNanos) {
-        long now = System.nanoTime();
-        boolean mayBeSlow = hasWorked && !watch.hasFailedEverywhere;
-        if (!mayBeSlow && !router.pacer.isBackingOff() && now - sinceNanos > router.pacer.newConnectionNanos()) {
-            isFailing = true;
-            onNews.run();
-        } else {
-            cancelCheck = router.arm(CHECK_INTERVAL, () -> check(router.pacer.isBackingOff() ? now : sinceNanos));
-        }
+        isLive &= isOpen;
     }
 
     private void received(String lines) {
@@ -84,10 +52,7 @@ final class SharedWatch {
                 hasNews = true;
             } else if (!isLive && line.contains("\"type\":\"progress\"")) {
                 absentAtRevision = hasListedKey ? absentAtRevision : number(REVISION, line);
-                cancelCheck.run();
                 isLive = true;
-                hasWorked = true;
-                isFailing = false;
                 hasNews = true;
             }
         }

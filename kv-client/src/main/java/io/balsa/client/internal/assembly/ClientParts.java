@@ -10,11 +10,15 @@ import io.balsa.client.internal.support.OutageWarnings;
 import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.watch.SharedWatches;
 import io.balsa.client.internal.watch.Watches;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /** Connects the parts of one client, and closes them in the right order. Thread-safe. */
 public final class ClientParts implements AutoCloseable {
+    /** A former leader that still works reports the new term on its streams within this time, and so keeps them. */
+    private static final Duration TERM_REPORT_TIME = Duration.ofMillis(500);
+
     private final Calls calls;
     private final Supervisor supervisor;
     private final Watches watches;
@@ -38,7 +42,12 @@ public final class ClientParts implements AutoCloseable {
         leases.onResponse(sharedWatches::responded);
         calls.onFenceRejected(leases::fenceRejected);
         Endpoints endpoints = calls.endpoints();
-        endpoints.onLeftBehind(watches::leave);
+        endpoints.onLeftBehind(server -> calls.clock().arm(TERM_REPORT_TIME, () -> {
+            if (endpoints.isBehind(server)) {
+                endpoints.leaveHome(server);
+                watches.leave(server);
+            }
+        }));
         endpoints.onOtherCluster(
                 new ClusterSurvey(endpoints, calls.transport(), calls.clock(), this::clusterReplaced)::met);
         calls.superviseBy(supervisor);

@@ -35,6 +35,11 @@ public final class RenewalSenders {
         return new Attempts();
     }
 
+    /** Returns the sender for other background work, which shares the connections of the renewals. */
+    public Sender forBackground() {
+        return batches;
+    }
+
     /** Holds back the renewals that {@code task} starts, so that they fill batches. */
     public void together(Runnable task) {
         batches.together(task);

@@ -1,57 +1,62 @@
 package io.balsa.client.internal.call;
 
-import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.protocol.Operation;
-import io.balsa.client.internal.routing.Endpoints;
-import io.balsa.client.internal.routing.RetryPacer;
 import java.time.Duration;
 
-/** How long an {@link Invocation} waits for an attempt, and what it does with one that has timed out. */
+/** How long an {@link Invocation} waits for an attempt, and what it does with one that is late. */
 enum AttemptPolicy {
-    /** An attempt gets half of the call's remaining time, and more while a retry would not help. */
+    /** An attempt is late after half of the call's remaining time. */
     ORDINARY,
-    /** Like {@link #ORDINARY}, but the response time also sets the timeouts of the new lease's renewals. */
-    GRANT,
-    /** The {@link RetryPacer} sets a short timeout, because the lease is lost unless another server responds in time. */
-    RENEWAL;
+    /** An attempt is late after half of the deadline, so there is no third. Nobody waits, and the work is repeated anyway. */
+    BACKGROUND,
+    /** Like {@link #ORDINARY}, but the response waits for an event, so its time says nothing about the server. */
+    LONG_POLL,
+    /** Like {@link #ORDINARY}, up to a limit, because the lease is lost unless another server responds in time. */
+    RENEWAL,
+    /**
+     * The renewal of a waiter or a registration, which is not lost by waiting. Most instances of a fleet have only those. It
+     * leaves the probing to their streams, and for most of its deadline is late only once a later request has had a response.
+     */
+    PATIENT_RENEWAL,
+    /**
+     * A renewal that is late much sooner. A single address may be a balancer, where only several short attempts get past a
+     * server that hangs. And a long poll has only the renewals to show that its server hangs.
+     */
+    PROBING_RENEWAL;
 
     /** The first overdue attempt may be at a hung leader, and the second at its slow successor. */
     private static final int OVERDUE_MAX = 2;
 
-    static AttemptPolicy of(Operation<?> operation) {
-        return operation.isRenewal() ? RENEWAL : operation.grantsLease() ? GRANT : ORDINARY;
+    /** Leaves time to confirm all leases within five seconds of a recovery. */
+    private static final long RENEWAL_NANOS_MAX = Duration.ofMillis(3_500).toNanos();
+
+    private static final long PROBING_NANOS_MAX = Duration.ofMillis(750).toNanos();
+
+    /** Returns when an attempt is late. That is never before its server's last response time has passed. */
+    long timeoutNanos(long deadlineNanos, long leftNanos, long responseNanos) {
+        long nanos = switch (this) {
+            case ORDINARY, LONG_POLL -> leftNanos / 2;
+            case BACKGROUND -> deadlineNanos / 2;
+            case RENEWAL -> Math.min(Math.max(leftNanos / 2, deadlineNanos / 3), RENEWAL_NANOS_MAX);
+            case PATIENT_RENEWAL ->
+                isPatient(deadlineNanos, leftNanos) ? Math.min(deadlineNanos / 10, PROBING_NANOS_MAX) : leftNanos;
+            case PROBING_RENEWAL -> Math.min(leftNanos / 4, PROBING_NANOS_MAX);
+        };
+        return Math.max(nanos, responseNanos * 3 / 2);
     }
 
-    /** Returns the timeout of an attempt at {@code server}, for a call that has {@code leftNanos} until its deadline. */
-    long timeoutNanos(Endpoint server, Duration deadline, long leftNanos, Endpoints endpoints, RetryPacer pacer) {
-        if (this != RENEWAL) {
-            return leftNanos / 2;
-        }
-        long deadlineNanos = deadline.toNanos();
-        // A single address may be a balancer, where only many short attempts get past a server that hangs.
-        return endpoints.hasSeveral()
-                ? pacer.timeoutNanos(server, pacer.ageNanos(deadlineNanos - leftNanos), deadlineNanos)
-                : pacer.timeoutNanos(server, 0, leftNanos);
+    /** Returns whether a call with this much time left still waits for an attempt that nothing has overtaken. */
+    boolean isPatient(long deadlineNanos, long leftNanos) {
+        return this == PATIENT_RENEWAL && leftNanos > deadlineNanos * 2 / 5;
     }
 
-    /** Returns whether an attempt that has timed out gets more time if a retry would only compete with it. */
+    /** Returns whether an attempt that is late gets more time if a retry would only compete with it. */
     boolean mayExtendTimeout() {
-        return this != RENEWAL;
+        return this == ORDINARY || this == BACKGROUND || this == LONG_POLL;
     }
 
-    /** Returns whether an attempt that has timed out stays open while it is still connecting. */
-    boolean keepsConnecting() {
-        return this != RENEWAL;
-    }
-
-    /** Returns how many attempts that have timed out may stay open. */
+    /** Returns how many attempts that are late may stay open. */
     int overdueMax(HttpTransport.Transfer transfer) {
-        return this == RENEWAL || transfer == HttpTransport.Transfer.LARGE ? 1 : OVERDUE_MAX;
-    }
-
-    /** Returns whether the {@link RetryPacer} must learn how long each response took. */
-    boolean reportsResponseTime() {
-        return this != ORDINARY;
+        return !mayExtendTimeout() || transfer == HttpTransport.Transfer.LARGE ? 1 : OVERDUE_MAX;
     }
 }

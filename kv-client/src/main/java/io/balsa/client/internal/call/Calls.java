@@ -14,6 +14,7 @@ import io.balsa.client.internal.routing.Endpoints;
 import io.balsa.client.internal.routing.LeaderSearch;
 import io.balsa.client.internal.routing.MemberDiscovery;
 import io.balsa.client.internal.routing.RetryPacer;
+import io.balsa.client.internal.routing.SilenceProbe;
 import io.balsa.client.internal.routing.StatusCheck;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
@@ -28,7 +29,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -58,11 +58,12 @@ public final class Calls {
     private final CallSlots slots;
     private final Set<Invocation<?>> inFlight = ConcurrentHashMap.newKeySet();
     private final Set<CompletableFuture<?>> lockPolls = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger lockWaits = new AtomicInteger();
+
     private final RetryPacer pacer;
     private final Invocation.Shared shared;
     private final LeaderMonitor leaderMonitor;
     private final MemberDiscovery discovery;
+    private final SilenceProbe silenceProbe;
     private final Lifecycle lifecycle;
     private final Runnable releaseSlot;
     private volatile Consumer<Fence> fenceRejected = fence -> {};
@@ -104,27 +105,45 @@ public final class Calls {
                 : Sender.unbatched(transport::open);
         this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
         this.pacer = new RetryPacer(clock);
-        this.discovery =
-                new MemberDiscovery(endpoints, transport, rawTransport, pacer, clock, () -> lockWaits.get() > 0);
-        endpoints.onUnverifiedLeader(discovery::verifySoon);
-        rawTransport.onResponse((endpoint, term, isSlow) -> {
-            if (isSlow) {
-                endpoints.avoid(endpoint);
-            }
-            endpoints.recordTerm(endpoint, term);
-            discovery.start();
-        });
+        this.discovery = new MemberDiscovery(endpoints, rawTransport, clock);
+        this.silenceProbe = new SilenceProbe(endpoints, rawTransport, clock);
+        endpoints.onUnverified(discovery::verifySoon);
+        endpoints.onTopology(discovery::learned);
+        rawTransport.onResponse(this::notice);
         LeaderSearch leaderSearch = new LeaderSearch(
                 endpoints,
                 transport,
                 rawTransport,
                 clock,
-                () -> !inFlight.stream().allMatch(Invocation::isPaced));
+                () -> !inFlight.stream().allMatch(Invocation::isBackground));
         StatusCheck statusCheck = new StatusCheck(endpoints, transport, clock, sender::together);
         this.shared = new Invocation.Shared(
                 leaderSearch, statusCheck, pacer, credentials, exceptions, clock, fence -> fenceRejected.accept(fence));
         this.leaderMonitor = new LeaderMonitor(endpoints, leaderSearch, inFlight, clock);
         this.lifecycle = new Lifecycle(defaults.deadline());
+    }
+
+    private void notice(Endpoint server, HttpTransport.Notice notice) {
+        if (notice.isSlow()) {
+            endpoints.avoid(server);
+        }
+        endpoints.recordTerm(server, notice.term());
+        if (notice.abortedNanos() > 0) {
+            endpoints.recordResponse(server);
+            endpoints.recordResponseTime(server, notice.abortedNanos());
+        }
+        Cluster cluster = endpoints.cluster();
+        if (!notice.topology().isEmpty() && cluster.equals(notice.cluster())) {
+            discovery.announced(cluster, server, notice.topology());
+        }
+    }
+
+    public MemberDiscovery discovery() {
+        return discovery;
+    }
+
+    public SilenceProbe silenceProbe() {
+        return silenceProbe;
     }
 
     /** Lets the supervisor end overdue calls, and restart the timers that an internal error has dropped. */
@@ -136,7 +155,7 @@ public final class Calls {
                 timer.restartIfDead();
                 leaderMonitor.resumeIfStalled();
                 pacer.resumeIfStalled();
-                discovery.refreshIfDue();
+
                 callbacks.dropObsolete();
             }
         });
@@ -184,13 +203,16 @@ public final class Calls {
     }
 
     /**
-     * Returns a test of whether a long poll that starts now should be sent again, because requests have since begun to
-     * take another route. The poll first gets enough time to connect and return, however often the route changes.
+     * Returns a test of whether a long poll that starts now should be sent again, because nothing shows that its server works.
+     * Renewals show that for the home server. The poll first gets enough time to connect and return.
      */
     public BooleanSupplier isRouteOutdated() {
-        long changes = endpoints.routeChanges();
+        Endpoint server = endpoints.chooseForWait(Set.of());
         long startNanos = clock.nanoTime();
-        return () -> endpoints.routeChanges() != changes && clock.nanoTime() - startNanos > pacer.newConnectionNanos();
+        long failures = endpoints.failures();
+        return () -> clock.nanoTime() - startNanos > pacer.newConnectionNanos()
+                && (endpoints.failures() != failures
+                        || (server != null && !endpoints.showsLife(server, pacer.newConnectionNanos())));
     }
 
     public boolean isIoThread(Thread thread) {
@@ -203,7 +225,7 @@ public final class Calls {
      */
     public <T> CompletableFuture<T> startInternal(Call<T> call) {
         ObservedCall observed = observers.callStarted(call.operation(), true);
-        return begin(invocation(call, endpoints, sender, observed), observed, null);
+        return begin(invocation(call, endpoints, observed), observed, null);
     }
 
     /** Sends the renewals that {@code task} starts in as few requests as possible. */
@@ -214,17 +236,6 @@ public final class Calls {
     /** Sets the listener for fencing tokens that the servers have rejected. It runs before the call fails, and must not block. */
     public void onFenceRejected(Consumer<Fence> listener) {
         fenceRejected = listener;
-    }
-
-    /** Returns whether at least this many long polls for locks are in flight. One whose callbacks are running has ended. */
-    public boolean hasLockPolls(int count) {
-        return lockPolls.stream().filter(poll -> !poll.isDone()).limit(count).count() == count;
-    }
-
-    /** Notes that the client waits for a lock until this future completes. */
-    public void countLockWait(CompletableFuture<?> wait) {
-        lockWaits.incrementAndGet();
-        var _ = wait.whenComplete((result, failure) -> lockWaits.decrementAndGet());
     }
 
     /**
@@ -240,10 +251,11 @@ public final class Calls {
     /** Starts a background call that waits for an event, on a connection that no other request has to wait for. */
     public <T> CompletableFuture<T> startLongPoll(Call<T> call) {
         ObservedCall observed = observers.callStarted(call.operation(), true);
-        return begin(invocation(call, endpoints, Sender.unbatched(transport::openLongPoll), observed), observed, null);
+        Sender polls = Sender.unbatched(transport::openLongPoll);
+        return begin(invocation(call, AttemptPolicy.LONG_POLL, endpoints, polls, observed), observed, null);
     }
 
-    /** Starts a long poll for a lock, which {@link #hasLockPolls} counts. */
+    /** Starts a long poll for a lock, during which renewals leave a silent server sooner. */
     @SuppressWarnings("CollectionUndefinedEquality") // Compared by identity.
     public <T> CompletableFuture<T> startLockPoll(Call<T> call) {
         CompletableFuture<T> poll = startLongPoll(call);
@@ -277,7 +289,7 @@ public final class Calls {
 
     private <T> CompletableFuture<T> start(Call<T> call, Endpoints targets, Receiver receiver) {
         ObservedCall observed = observers.callStarted(call.operation(), false);
-        return run(invocation(call, targets, sender, observed), observed, call, receiver);
+        return run(invocation(call, targets, observed), observed, call, receiver);
     }
 
     public <T> T await(Call<T> call) {
@@ -289,11 +301,28 @@ public final class Calls {
         return await(call, Endpoints.only(endpoint));
     }
 
-    private <T> Invocation<T> invocation(Call<T> call, Endpoints targets, Sender by, @Nullable ObservedCall observed) {
-        Call<T> sent = observed == null ? call : call.with(observed.withObserverHeaders(call.operation()));
-        Sender chosen = call.operation().isRenewal() ? renewals.forOneCall() : by;
-        Sender reporting = observed == null ? chosen : observed.reporting(chosen);
-        return new Invocation<>(sent, targets, reporting, shared);
+    private <T> Invocation<T> invocation(Call<T> call, Endpoints targets, @Nullable ObservedCall observed) {
+        if (!call.operation().isRenewal()) {
+            return call.job() == null
+                    ? invocation(call, AttemptPolicy.ORDINARY, targets, sender, observed)
+                    : invocation(call, AttemptPolicy.BACKGROUND, targets, renewals.forBackground(), observed);
+        }
+        AttemptPolicy policy = !targets.hasSeveral() || !lockPolls.isEmpty()
+                ? AttemptPolicy.PROBING_RENEWAL
+                : call.job() != null && call.job().mayWait ? AttemptPolicy.PATIENT_RENEWAL : AttemptPolicy.RENEWAL;
+        return invocation(call, policy, targets, renewals.forOneCall(), observed);
+    }
+
+    private <T> Invocation<T> invocation(
+            Call<T> call, AttemptPolicy policy, Endpoints targets, Sender by, @Nullable ObservedCall observed) {
+        return observed == null
+                ? new Invocation<>(call, policy, targets, by, shared)
+                : new Invocation<>(
+                        call.with(observed.withObserverHeaders(call.operation())),
+                        policy,
+                        targets,
+                        observed.reporting(by),
+                        shared);
     }
 
     private static <T> CompletableFuture<T> reported(@Nullable ObservedCall observed, CompletableFuture<T> result) {
@@ -364,7 +393,7 @@ public final class Calls {
     private <T> T await(Call<T> call, Endpoints targets) {
         checkMayBlock(call.operation().name());
         ObservedCall observed = observers.callStarted(call.operation(), false);
-        Invocation<T> invocation = invocation(call, targets, sender, observed);
+        Invocation<T> invocation = invocation(call, targets, observed);
         CompletableFuture<T> result = run(invocation, observed, call, Receiver.THREAD);
         try {
             return FutureWaits.get(result, invocation.timeLeft().toNanos() + TIMER_GRACE_NANOS);

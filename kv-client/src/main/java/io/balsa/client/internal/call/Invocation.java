@@ -50,6 +50,9 @@ public final class Invocation<T> {
     /** The minimum timeout of a retryable attempt. Above it, the {@link AttemptPolicy} decides. */
     private static final long ATTEMPT_MIN_NANOS = Duration.ofMillis(250).toNanos();
 
+    /** A request that was sent this much later overtakes an attempt. A read can overtake a write by less. */
+    private static final long OVERTAKEN_NANOS = Duration.ofMillis(750).toNanos();
+
     /** A call is stuck if it is still tracked this many supervisor ticks after its deadline or completion. */
     private static final int LATE_TICKS_MAX = 10;
 
@@ -138,11 +141,11 @@ public final class Invocation<T> {
     /** The first attempts that timed out. They stay open, because a slow link or disk delays each retry just as long. */
     private List<OpenAttempt> overdue = List.of();
 
-    Invocation(Call<T> call, Endpoints endpoints, Sender sender, Shared shared) {
+    Invocation(Call<T> call, AttemptPolicy policy, Endpoints endpoints, Sender sender, Shared shared) {
         long deadlineNanos = call.options().deadline().toNanos();
         this.call = call;
         this.operation = call.operation();
-        this.policy = AttemptPolicy.of(operation);
+        this.policy = policy;
         this.cluster = call.pin() == null ? endpoints.cluster() : call.pin().cluster();
         this.fate = new WriteFate(operation, call.options().idempotencyKey(), call.usesSession(), cluster.sessions());
         this.endpoints = endpoints;
@@ -229,7 +232,7 @@ public final class Invocation<T> {
             earlier = List.copyOf(overdue);
         }
         if (unanswered != null) {
-            abandon(unanswered, "no response yet");
+            abandon(unanswered, "no response yet", isSilent(unanswered));
         }
         earlier.forEach(attempt -> attempt.exchange.abort()); // One that is still connecting was not applied.
     }
@@ -250,9 +253,14 @@ public final class Invocation<T> {
         return phase != Phase.ENDED;
     }
 
-    /** Returns whether the {@link RetryPacer} times this call's retries. Such a call starts no leader search. */
-    boolean isPaced() {
+    /** Returns whether the {@link RetryPacer} times this call's retries. */
+    private boolean isPaced() {
         return call.job() != null;
+    }
+
+    /** Returns whether this is background work, which goes to the home server and starts no leader search. */
+    boolean isBackground() {
+        return isPaced() || policy == AttemptPolicy.LONG_POLL;
     }
 
     /** The server that a call waits for. */
@@ -310,7 +318,7 @@ public final class Invocation<T> {
             return;
         }
         String why = leaderChangedReason(leader);
-        Step next = abandon(late, why);
+        Step next = abandon(late, why, true);
         if (next == Step.FAIL) {
             fail("leader_changed", why, null);
         } else if (next != null) {
@@ -357,12 +365,14 @@ public final class Invocation<T> {
     /** Tries the next server, or starts a new round after a backoff if all have been tried. */
     private void attemptNext() {
         Endpoint chosen;
+        boolean isSecond;
         synchronized (this) {
-            chosen = endpoints.choose(wantsLeader(), triedThisRound);
+            chosen = choose(triedThisRound);
+            isSecond = !overdue.isEmpty();
         }
         if (chosen == null) {
             allServersFailed();
-        } else if (operation.reads() || isPaced() || !endpoints.isUncertain(chosen)) {
+        } else if (operation.reads() || isBackground() || isSecond || !endpoints.isUncertain(chosen)) {
             attempt(chosen);
         } else {
             // Find the leader first. At an unresponsive server, the write's outcome would be unknown, and it might not
@@ -372,9 +382,22 @@ public final class Invocation<T> {
                 if (server != null && found.leads()) {
                     endpoints.setLeader(server);
                 }
-                attempt(server == null ? chosen : server);
+                // A server that has already turned this call away must not keep it from the others.
+                boolean keepsChoice =
+                        server != null && hasTried(server) && !hasTried(chosen) && !endpoints.isUncertain(chosen);
+                attempt(server == null || keepsChoice ? chosen : server);
             });
         }
+    }
+
+    private @Nullable Endpoint choose(Set<Endpoint> tried) {
+        return policy == AttemptPolicy.LONG_POLL && wantsLeader()
+                ? endpoints.chooseForWait(tried)
+                : isBackground() ? endpoints.chooseHome(tried) : endpoints.choose(wantsLeader(), tried);
+    }
+
+    private synchronized boolean hasTried(Endpoint server) {
+        return attempts.has(server);
     }
 
     private void allServersFailed() {
@@ -388,7 +411,7 @@ public final class Invocation<T> {
 
     private void searchLeader(Consumer<LeaderSearch.Found> next) {
         if (enter(Phase.SEARCHING_LEADER)) {
-            shared.leaderSearch.find(found -> guarded(() -> next.accept(found)));
+            shared.leaderSearch.find(null, found -> guarded(() -> next.accept(found)));
         }
     }
 
@@ -476,7 +499,8 @@ public final class Invocation<T> {
         long nanosMin = Math.max(ATTEMPT_MIN_NANOS, roundTripNanos * 5 / 4);
         roundTripNanos = 0;
         long nanos = Math.max(
-                policy.timeoutNanos(attempt.endpoint(), call.options().deadline(), left, endpoints, shared.pacer),
+                policy.timeoutNanos(
+                        call.options().deadline().toNanos(), left, endpoints.responseNanos(attempt.endpoint())),
                 nanosMin);
         if (fate.isRepeatable() && nanos < left) {
             cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);
@@ -506,7 +530,8 @@ public final class Invocation<T> {
             job.slowDown(retryAfter);
         }
         // A turn that came too close to the deadline would be wasted, so the call's owner then waits for it instead.
-        long spareNanos = overdue.isEmpty() ? call.options().deadline().toNanos() / 4 : 0;
+        // A resumable lease thus also learns of the failure before it lapses.
+        long spareNanos = !overdue.isEmpty() ? 0 : call.options().deadline().toNanos() * (job.mayWait ? 8 : 5) / 20;
         Runnable cancelEnd = schedule(
                 () -> end("deadline", "no server is available"), timeLeft().toNanos() - spareNanos);
         Runnable cancelRetry = job.retry(TimeLimit.FOREVER, () -> guarded(this::attemptNext));
@@ -517,15 +542,41 @@ public final class Invocation<T> {
     }
 
     private void onTimeout(OpenAttempt late, long waitedNanos) {
-        if (policy.mayExtendTimeout() && wouldRetryHurt(late, waitedNanos)) {
+        if ((policy.mayExtendTimeout() && wouldRetryHurt(late, waitedNanos)) || !mayRetryLate(late)) {
             synchronized (this) {
                 if (isCurrent(late) && phase != Phase.ENDED) {
                     armTimeout(late, shared.timer.nanoTime());
                 }
             }
-        } else if (abandon(late, "no response within " + TimeUnit.NANOSECONDS.toMillis(waitedNanos) + " ms") != null) {
+        } else if (abandon(late, "no response within " + TimeUnit.NANOSECONDS.toMillis(waitedNanos) + " ms", false)
+                != null) {
             attemptNext();
         }
+    }
+
+    /**
+     * Returns whether a call may go on beside an attempt that is late. A server that shows life is only slow, so a second
+     * attempt there is the last. A proxy's life says nothing about the server behind it.
+     */
+    private synchronized boolean mayRetryLate(OpenAttempt late) {
+        Endpoint server = late.endpoint();
+        if (policy.isPatient(call.options().deadline().toNanos(), timeLeft().toNanos())
+                && !endpoints.hasAnsweredAfter(late.sentAtNanos + OVERTAKEN_NANOS)) {
+            return false;
+        }
+        if (!isCurrent(late)
+                || policy == AttemptPolicy.LONG_POLL
+                || (endpoints.hasSeveral() && !endpoints.isUsable(server))) {
+            return true;
+        }
+        boolean isOnlySlow =
+                !isSilent(late) && endpoints.hasSeveral() && !cluster.features().mayBeProxy(server);
+        return (overdue.isEmpty() || !isOnlySlow) && endpoints.budget().take();
+    }
+
+    /** Returns whether the attempt's server has sent nothing in the second half of the time so far. */
+    private boolean isSilent(OpenAttempt attempt) {
+        return !endpoints.showsLife(attempt.endpoint(), (shared.timer.nanoTime() - attempt.sentAtNanos) / 2);
     }
 
     /** Returns whether a retry would only lose the attempt's position in a queue, or compete with it for the link. */
@@ -551,12 +602,12 @@ public final class Invocation<T> {
      * Stops waiting for an attempt, which becomes {@link #overdue} or is aborted. Both happen outside the lock, because
      * they may trigger the sending of a batch with other calls' operations.
      *
+     * @param hasFailed whether other calls should avoid its server. Lateness alone does not show that
      * @return the next step, or null if the attempt is not the current one
      */
-    private @Nullable Step abandon(OpenAttempt late, String why) {
+    private @Nullable Step abandon(OpenAttempt late, String why, boolean hasFailed) {
         HttpTransport.Transfer transfer = late.exchange.transfer();
-        boolean staysOpen = late.exchange.maybeSent()
-                || (transfer == HttpTransport.Transfer.CONNECTING && policy.keepsConnecting());
+        boolean staysOpen = late.exchange.maybeSent() || transfer == HttpTransport.Transfer.CONNECTING;
         int overdueMax = policy.overdueMax(transfer);
         synchronized (this) {
             if (!isCurrent(late)) {
@@ -564,7 +615,10 @@ public final class Invocation<T> {
             }
             current = null;
             staysOpen &= enter(Phase.DECIDING) && fate.isRepeatable() && overdue.size() < overdueMax;
-            markEndpointFailed(late.endpoint());
+            triedThisRound.add(late.endpoint());
+            if (hasFailed || (phase != Phase.ENDED && !staysOpen && isSilent(late))) {
+                markEndpointFailed(late.endpoint());
+            }
             attempts.addAbandoned(late.endpoint(), why);
             if (staysOpen) {
                 overdue = new ArrayList<>(overdue);
@@ -637,10 +691,17 @@ public final class Invocation<T> {
                 return;
             }
             verdict = fate.onResponse(attempt.sending, reply, outcome);
+            if (verdict.step() == Step.SUCCEED && !isLate) {
+                leaveOvertakenServers(attempt.endpoint());
+            }
         }
-        endpoints.responded(attempt.endpoint(), reply, wantsLeader());
-        if (policy.reportsResponseTime()) {
-            shared.pacer.responded(attempt.endpoint(), shared.timer.nanoTime() - attempt.sentAtNanos);
+        endpoints.responded(attempt.endpoint(), reply, wantsLeader() && !isBackground());
+        if (policy != AttemptPolicy.LONG_POLL) {
+            long tookNanos = shared.timer.nanoTime() - attempt.sentAtNanos;
+            endpoints.recordResponseTime(attempt.endpoint(), tookNanos);
+            if (operation.isRenewal() || operation.grantsLease()) {
+                shared.pacer.responded(tookNanos);
+            }
         }
         // A server without a leader also rejects a bad request or bad credentials.
         boolean isDecided = verdict.step() == Step.FAIL && outcome.isOwnRejection() && reply.status() > 403;
@@ -654,6 +715,16 @@ public final class Invocation<T> {
         }
     }
 
+    /** A silent server has failed once a later attempt has succeeded elsewhere. Guarded by this. */
+    private void leaveOvertakenServers(Endpoint winner) {
+        for (OpenAttempt late : overdue) {
+            endpoints.recordOvertaken();
+            if (!late.endpoint().equals(winner) && isSilent(late)) {
+                markEndpointFailed(late.endpoint());
+            }
+        }
+    }
+
     private void succeed(OpenAttempt attempt, HttpTransport.Reply reply, boolean isLate) {
         T value;
         try {
@@ -664,8 +735,13 @@ public final class Invocation<T> {
             }
             return;
         }
-        if (!operation.reads() && reply.leaderUrl().isEmpty()) {
+        if ((!operation.reads() || operation.isRenewal()) && reply.leaderUrl().isEmpty()) {
             endpoints.leaderReportedBy(attempt.endpoint(), attempt.endpoint());
+        } else if (isBackground() && !reply.leaderUrl().isEmpty()) {
+            endpoints.leaderAnnouncedBy(attempt.endpoint(), reply.leaderUrl());
+        }
+        if (isPaced() && policy != AttemptPolicy.LONG_POLL && !isLate) {
+            endpoints.settleAt(attempt.endpoint());
         }
         if (call.options().consistency() == Consistency.STALE && !endpoints.followsReplacement()) {
             attempt.cluster.markServed(); // Even a cluster without a leader has now given data to the caller.
@@ -780,7 +856,7 @@ public final class Invocation<T> {
             wrongServers = new HashSet<>(wrongServers);
             wrongServers.add(endpoint);
             endpoints.routeAround(endpoint);
-            others = endpoints.choose(wantsLeader(), wrongServers) != null;
+            others = choose(wrongServers) != null;
         }
         if (others) {
             attemptNext();

@@ -40,10 +40,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RenewingLease extends Supervisor.Task implements Lease {
     /**
-     * The maximum timeout of one renewal request. Waiting longer would gain little, because the client counts the
-     * renewed TTL from when it sent the request.
+     * The maximum timeout of one renewal request. A slow response is worth waiting for, because a new request would take
+     * as long.
      */
-    private static final long CALL_NANOS_MAX = Duration.ofSeconds(5).toNanos();
+    private static final long CALL_NANOS_MAX = Duration.ofSeconds(20).toNanos();
+
+    /** A holder retries at least this often, however soon its loss is due. */
+    private static final long HOLDER_PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
     /** The longest time between a waiter's renewals, which also show whether its wait is at a server that responds. */
     private static final long WAITER_PERIOD_NANOS_MAX = Duration.ofMillis(3_750).toNanos();
@@ -267,6 +270,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         if (state == State.LOST) {
             leases.supervisor().execute(this::reportLoss);
             repairAtNanos = nowNanos + RETRY_NANOS_MAX;
+
         } else if (isRenewed() && nowNanos - renewAtNanos > Supervisor.TICK_NANOS) {
             leases.schedule(Duration.ZERO, this::renew);
             repairAtNanos = nowNanos + Math.min(quarterNanos / 4, RETRY_NANOS_MAX);
@@ -309,9 +313,10 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         isOnSchedule = false;
         disarm.run();
         // A holder must retry before its loss, and other leases before the servers expire them after an outage.
-        long holderPauseNanos = Math.min(quarterNanos / 4, Math.max(leftNanos(), CALL_NANOS_MAX) / 10);
+        long holderPauseNanos = Math.min(quarterNanos / 4, Math.max(leftNanos() / 10, HOLDER_PAUSE_NANOS));
         job.pauseAtMost(state == State.ACTING ? holderPauseNanos : quarterNanos);
-        long deadlineNanos = Math.min(CALL_NANOS_MAX, leftNanos() > 0 ? leftNanos() : 2 * quarterNanos);
+        job.mayWait = state == State.RESUMABLE;
+        long deadlineNanos = Math.min(CALL_NANOS_MAX, state == State.ACTING ? leftNanos() : aliveNanos);
         renewAtNanos = nowNanos + deadlineNanos;
         return deadlineNanos;
     }
@@ -394,6 +399,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
             renewedAtNanos = sentAtNanos;
             job.reset();
             lastFailure = "";
+
             scheduleRenewal();
         }
     }

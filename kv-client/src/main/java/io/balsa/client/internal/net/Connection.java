@@ -27,6 +27,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class Connection extends ChannelInboundHandlerAdapter {
     /** The header that makes a follower forward a request to the leader. */
     static final String FORWARD = "Raft-Forward";
+
+    /** The header that asks for the leader and the members, and that returns them. */
+    static final String TOPOLOGY = "Raft-Topology";
 
     private static final long RECONNECT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final int LINE_BYTES_MAX = 4 << 10;
@@ -63,6 +67,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     // State of the current exchange.
     private @Nullable NettyExchange exchange;
     private @Nullable ChannelFuture written;
+    private @Nullable Future<?> drainTimeout;
     private @Nullable HttpResponse head;
     private byte[] body = NO_BYTES;
     private int length;
@@ -110,9 +115,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
         exchange = next;
         next.carrier = this;
         FullHttpRequest request = request(next.request, hostHeader, bytes);
+        if (connections.wantsTopology()) {
+            request.headers().set(TOPOLOGY, "true");
+        }
         written = (bytes.length <= CHUNK_BYTES_MAX ? channel.writeAndFlush(request) : writeInParts(request, next))
                 .addListener(failUnlessSent);
         return true;
+    }
+
+    boolean isReceiving() {
+        return head != null;
+    }
+
+    /** Keeps reading the response to an aborted request, and then cancels {@code timeout}. */
+    void drain(Future<?> timeout) {
+        drainTimeout = timeout;
     }
 
     /** Writes a large request in parts, whose completion distinguishes a slow link from a hung server. */
@@ -223,9 +240,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 && written.isSuccess()
                 // A server that was asked to close the connection need not announce that it will.
                 && !"close".equals(finished.request.headers().get("Connection"));
+        long abortedNanos = drainTimeout == null ? 0 : finished.nanosSinceSent();
         forget(finished);
         ending = finished;
-        TransportException otherCluster = connections.received(channel, finished.request, response);
+        TransportException otherCluster = connections.received(channel, finished.request, response, abortedNanos);
         if (otherCluster != null) {
             close(); // Behind a load balancer, a new connection may reach another server.
             finished.fail(otherCluster);
@@ -277,6 +295,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void forget(NettyExchange ended) {
+        if (drainTimeout != null) {
+            drainTimeout.cancel(false);
+            drainTimeout = null;
+        }
         ended.carrier = null;
         exchange = null;
         written = null;

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -27,10 +28,18 @@ final class ConnectionPool {
 
     private static final long RECLAIM_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long a connection waits for the response to an aborted request. */
+    private static final long DRAIN_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long CONNECT_DELAY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long CONNECT_DELAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+    private static final long TOPOLOGY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final EventLoop loop;
     private final Connector connector;
     private final int connectionsMax;
-    private final Consumer<HttpHeaders> onResponse;
+    private final Consumer<HttpTransport.Notice> onResponse;
+    private final boolean savesConnections;
 
     private final ArrayDeque<NettyExchange> waiting = new ArrayDeque<>();
     /** The idle connections, most recently used first, so that surplus ones time out. */
@@ -48,9 +57,19 @@ final class ConnectionPool {
     private final Set<NettyExchange> overdue = new HashSet<>();
 
     private long checkedAtNanos = System.nanoTime();
+    private long topologyDueNanos = checkedAtNanos;
+    private long connectDelayNanos = CONNECT_DELAY_NANOS_MAX;
     private boolean isIdleCheckScheduled;
+    private Runnable cancelServe = () -> {};
 
-    ConnectionPool(Connector connector, EventLoop loop, int connectionsMax, Consumer<HttpHeaders> onResponse) {
+    /** Creates a pool. If it {@code savesConnections}, an exchange first waits about one response time for a busy one. */
+    ConnectionPool(
+            Connector connector,
+            EventLoop loop,
+            int connectionsMax,
+            boolean savesConnections,
+            Consumer<HttpTransport.Notice> onResponse) {
+        this.savesConnections = savesConnections;
         this.onResponse = onResponse;
         this.loop = loop;
         this.connector = connector;
@@ -63,17 +82,25 @@ final class ConnectionPool {
             if (exchange.isLongPoll) {
                 send(exchange);
             } else {
+                exchange.queuedAtNanos = System.nanoTime();
                 waiting.add(exchange);
                 serve();
             }
         });
     }
 
-    /** Closes the exchange's connection, unless the exchange has already released it. */
+    /** Discards the response to an aborted exchange, or closes its connection if that is not worth waiting for. */
     void abandon(NettyExchange exchange) {
         avoidAddressOf(exchange, carrier -> {
-            if (exchange.transfer() == HttpTransport.Transfer.LARGE
-                    && carrier.channel().isActive()) {
+            HttpTransport.Transfer transfer = exchange.transfer();
+            if (!exchange.isLongPoll
+                    && transfer == HttpTransport.Transfer.SMALL
+                    && !carrier.isReceiving()
+                    && freeSlot(exchange)) {
+                carrier.drain(loop.schedule(carrier::close, DRAIN_NANOS_MAX, TimeUnit.NANOSECONDS));
+                return;
+            }
+            if (transfer == HttpTransport.Transfer.LARGE && carrier.channel().isActive()) {
                 carrier.channel().config().setOption(ChannelOption.SO_LINGER, 0); // Drops the rest of the upload.
             }
             carrier.close();
@@ -82,12 +109,38 @@ final class ConnectionPool {
 
     /** Frees the exchange's slot, so that requests to a hung server cannot block their own retries. */
     void markOverdue(NettyExchange exchange) {
-        avoidAddressOf(exchange, carrier -> {
-            if (overdue.size() < connectionsMax && busy.remove(exchange)) {
-                overdue.add(exchange);
-                serve();
+        avoidAddressOf(exchange, _ -> {
+            if (!freeSlot(exchange) && dropAborted()) {
+                var _ = freeSlot(exchange);
             }
         });
+    }
+
+    /** Closes the connection of an overdue exchange whose response nobody needs, and returns whether there was one. */
+    private boolean dropAborted() {
+        for (NettyExchange aborted : overdue) {
+            Connection carrier = aborted.carrier;
+            if (carrier != null && aborted.isAborted()) {
+                overdue.remove(aborted);
+                carrier.close();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns false if too many exchanges are overdue. */
+    private boolean freeSlot(NettyExchange exchange) {
+        if (overdue.size() < connectionsMax && busy.remove(exchange)) {
+            overdue.add(exchange);
+            serve();
+        }
+        return overdue.contains(exchange);
+    }
+
+    /** Returns whether the next request should ask for the leader and the members. */
+    boolean wantsTopology() {
+        return System.nanoTime() - topologyDueNanos >= 0;
     }
 
     private void avoidAddressOf(NettyExchange exchange, Consumer<Connection> then) {
@@ -112,7 +165,8 @@ final class ConnectionPool {
      * @return the request's failure if the server does not serve the expected cluster, otherwise null
      */
     @Nullable
-    TransportException received(Channel channel, HttpTransport.Request request, HttpResponse head) {
+    TransportException received(Channel channel, HttpTransport.Request request, HttpResponse head, long abortedNanos) {
+        ExpectedCluster confirmed = null;
         String actual = head.headers().get(ExpectedCluster.HEADER);
         if (actual != null && request.cluster() != null) {
             String mismatch = request.cluster()
@@ -123,6 +177,7 @@ final class ConnectionPool {
             }
             if (!isRejected && mismatch == null && !actual.equals(ExpectedCluster.NONE)) {
                 connector.addresses().servedBy(actual);
+                confirmed = request.cluster();
             }
             // A 503 has no data, and may prove that a write was not applied.
             if (isRejected || (mismatch != null && head.status().code() != 503)) {
@@ -132,8 +187,16 @@ final class ConnectionPool {
                         null);
             }
         }
-        if (head.headers().contains("Raft-Node")) {
-            onResponse.accept(head.headers());
+        HttpHeaders headers = head.headers();
+        if (headers.contains("Raft-Node")) {
+            String topology = headers.get(Connection.TOPOLOGY, "");
+            topologyDueNanos = topology.isEmpty() ? topologyDueNanos : System.nanoTime() + TOPOLOGY_INTERVAL_NANOS;
+            onResponse.accept(new HttpTransport.Notice(
+                    Connection.number(headers.get("Raft-Term")),
+                    headers.contains("Raft-Slow"),
+                    actual == null ? request.cluster() : confirmed,
+                    topology,
+                    abortedNanos));
         }
         return null;
     }
@@ -143,13 +206,30 @@ final class ConnectionPool {
             reclaim();
         }
         NettyExchange next;
-        while (busy.size() < connectionsMax && (next = waiting.poll()) != null) {
-            if (next.isFinished()) {
-                continue;
+        while (busy.size() < connectionsMax && (next = waiting.peek()) != null) {
+            if (!next.isFinished() && delaysConnection(next)) {
+                return;
             }
-            busy.add(next);
-            send(next);
+            waiting.remove();
+            if (!next.isFinished()) {
+                busy.add(next);
+                send(next);
+            }
         }
+    }
+
+    private boolean delaysConnection(NettyExchange next) {
+        if (!savesConnections) {
+            return false;
+        }
+        long leftNanos = next.queuedAtNanos + connectDelayNanos - System.nanoTime();
+        boolean delays = leftNanos > 0 && idle.isEmpty() && !busy.isEmpty();
+        cancelServe.run();
+        if (delays) {
+            Future<?> scheduled = loop.schedule(this::serve, leftNanos, TimeUnit.NANOSECONDS);
+            cancelServe = () -> scheduled.cancel(false);
+        }
+        return delays;
     }
 
     private void send(NettyExchange exchange) {
@@ -232,7 +312,14 @@ final class ConnectionPool {
     }
 
     void release(Connection connection, NettyExchange finished) {
-        idle.addFirst(connection);
+        if (savesConnections && finished.maybeSent()) {
+            connectDelayNanos = Math.clamp(finished.nanosSinceSent(), CONNECT_DELAY_NANOS_MIN, CONNECT_DELAY_NANOS_MAX);
+        }
+        if (finished.isAborted() && !idle.isEmpty()) {
+            idle.addLast(connection); // Behind a load balancer, it may lead to a slower server than the others.
+        } else {
+            idle.addFirst(connection);
+        }
         if (!isIdleCheckScheduled) {
             isIdleCheckScheduled = true;
             var _ = loop.schedule(this::checkIdle, IDLE_NANOS_MAX, TimeUnit.NANOSECONDS);

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ public interface HttpTransport extends AutoCloseable {
     /** Creates an exchange without starting it. Its response arrives on the I/O thread, which must not block. */
     Exchange open(Endpoint endpoint, Request request);
 
-    /** Creates an exchange that shares neither connections nor an I/O thread with ordinary ones. */
+    /** Creates an exchange for background work, which shares neither connections nor an I/O thread with ordinary ones. */
     default Exchange openUrgent(Endpoint endpoint, Request request) {
         return open(endpoint, request);
     }
@@ -29,19 +30,19 @@ public interface HttpTransport extends AutoCloseable {
         return open(endpoint, request);
     }
 
-    /** Is told on the I/O thread what the headers of each response say about the server. */
-    interface ResponseListener {
-        /**
-         * Reports a response.
-         *
-         * @param term the server's Raft term, or -1 if the response has none
-         * @param isSlow whether the server advises clients to prefer another one
-         */
-        void responded(Endpoint server, long term, boolean isSlow);
-    }
+    /**
+     * What the headers of a response say about its server.
+     *
+     * @param term the server's Raft term, or -1 if the response has none
+     * @param isSlow whether the server advises clients to prefer another one
+     * @param cluster the cluster that the request expected, if the server belongs to it
+     * @param topology the leader and the members, or empty
+     * @param abortedNanos the response time if the request had been aborted, and otherwise 0
+     */
+    record Notice(long term, boolean isSlow, @Nullable ExpectedCluster cluster, String topology, long abortedNanos) {}
 
-    /** Sets the listener. Call this before the first request. */
-    default void onResponse(ResponseListener listener) {}
+    /** Sets the listener, which runs on the I/O thread for each response. Call this before the first request. */
+    default void onResponse(BiConsumer<Endpoint, Notice> listener) {}
 
     /** Starts a request whose response is streamed. It uses a dedicated connection outside the pool. */
     Stream stream(Endpoint endpoint, Request request);
@@ -158,7 +159,10 @@ public interface HttpTransport extends AutoCloseable {
         /** Returns whether the server may have received any of the request. False means that it certainly has not. */
         boolean maybeSent();
 
-        /** Cancels the exchange. A queued request is never sent, and an in-flight request has its connection closed. */
+        /**
+         * Cancels the exchange. A queued request is never sent. One in flight keeps its connection for a while, so that a slow
+         * server gets no new one, unless it is large or a long poll.
+         */
         void abort();
 
         /**
@@ -211,5 +215,10 @@ public interface HttpTransport extends AutoCloseable {
 
         /** Closes the connection and fails a pending read. */
         void close();
+
+        /** Like {@link #close}, for a server that has been silent for this long. */
+        default void timeOut(Duration silence) {
+            close();
+        }
     }
 }

@@ -21,6 +21,9 @@ final class NettyExchange implements HttpTransport.Exchange {
     @Nullable
     Connection carrier;
 
+    /** Confined to the event loop. */
+    long queuedAtNanos;
+
     // Guarded by this.
     private boolean maybeSent;
     private @Nullable String abortReason;
@@ -122,6 +125,14 @@ final class NettyExchange implements HttpTransport.Exchange {
     void fail(TransportException failure) {
         reply.completeExceptionally(failure);
         transport.unregister(this);
+    }
+
+    synchronized boolean isAborted() {
+        return abortReason != null;
+    }
+
+    synchronized long nanosSinceSent() {
+        return System.nanoTime() - sentAtNanos;
     }
 
     /** Returns whether the exchange has completed, failed or been aborted. */

@@ -69,14 +69,22 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
             fail(failure);
             return;
         }
-        cancelTimeout = clock.arm(timeout, () -> onLoop(() -> timedOut(next, timeout)));
+        cancelTimeout = clock.arm(
+                timeout,
+                () -> onLoop(() -> {
+                    if (!next.isDone()) {
+                        timedOut(timeout);
+                    }
+                }));
         continueRead();
     }
 
-    private void timedOut(CompletableFuture<?> read, Duration timeout) {
-        if (read.isDone()) {
-            return;
-        }
+    @Override
+    public void timeOut(Duration silence) {
+        onLoop(() -> timedOut(silence));
+    }
+
+    private void timedOut(Duration timeout) {
         if (channel != null) {
             connections.unresponsive(channel);
         }
@@ -145,7 +153,7 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
                 throw new IOException("the response is not HTTP");
             }
             if (message instanceof HttpResponse begun) {
-                TransportException otherCluster = connections.received(context.channel(), request, begun);
+                TransportException otherCluster = connections.received(context.channel(), request, begun, 0);
                 if (otherCluster != null) {
                     fail(otherCluster);
                     return;

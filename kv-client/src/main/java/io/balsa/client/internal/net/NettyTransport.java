@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * Implements {@link HttpTransport} on two Netty event loops, one of them for urgent exchanges. It neither retries nor
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 public final class NettyTransport implements HttpTransport {
 
     private static final int CLOSE_SECONDS_MAX = 5;
+
     private static final Map<String, String> FORWARDED = Map.of(Connection.FORWARD, "true");
 
     private final Tls tls;
@@ -30,7 +32,7 @@ public final class NettyTransport implements HttpTransport {
     private final Lane main;
     private final Lane urgent;
     private volatile boolean closed;
-    private volatile HttpTransport.ResponseListener listener = (endpoint, term, isSlow) -> {};
+    private volatile BiConsumer<Endpoint, Notice> listener = (_, _) -> {};
 
     /**
      * Creates a transport and its event loops, whose threads start on first use.
@@ -50,8 +52,8 @@ public final class NettyTransport implements HttpTransport {
         this.connectionsPerEndpointMax = connectionsPerEndpointMax;
         this.names = new HostResolver(resolver, new DaemonThreads(name + "-names").newPool());
         List<EventLoop> loops = newLoops(new DaemonThreads(name + "-io"));
-        this.main = new Lane(loops.getFirst());
-        this.urgent = new Lane(loops.get(1));
+        this.main = new Lane(loops.getFirst(), false);
+        this.urgent = new Lane(loops.get(1), true);
     }
 
     /**
@@ -90,7 +92,7 @@ public final class NettyTransport implements HttpTransport {
     }
 
     @Override
-    public void onResponse(HttpTransport.ResponseListener newListener) {
+    public void onResponse(BiConsumer<Endpoint, Notice> newListener) {
         listener = newListener;
     }
 
@@ -104,10 +106,12 @@ public final class NettyTransport implements HttpTransport {
     /** An event loop with its connection pools. */
     private final class Lane {
         private final EventLoop loop;
+        private final boolean savesConnections;
         private final Map<Endpoint, ConnectionPool> byEndpoint = new ConcurrentHashMap<>();
 
-        Lane(EventLoop loop) {
+        Lane(EventLoop loop, boolean savesConnections) {
             this.loop = loop;
+            this.savesConnections = savesConnections;
         }
 
         ConnectionPool connections(Endpoint endpoint) {
@@ -124,8 +128,8 @@ public final class NettyTransport implements HttpTransport {
                                     observers),
                             loop,
                             connectionsPerEndpointMax,
-                            headers -> listener.responded(
-                                    e, Connection.number(headers.get("Raft-Term")), headers.contains("Raft-Slow"))));
+                            savesConnections,
+                            notice -> listener.accept(e, notice)));
         }
     }
 

@@ -4,6 +4,8 @@ import io.balsa.client.ServerStatus;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,12 @@ public record ServerReport(
     /** Needs no credentials, and reports the cluster's ID. */
     public static final HttpTransport.Request VERSION = Operation.getRequest(RequestTarget.path("/version"));
 
+    /** Builds a status request that waits until the server knows the leader of a term after {@code term}. */
+    public static HttpTransport.Request statusAfter(long term, Duration wait) {
+        return Operation.getRequest(
+                RequestTarget.path("/v1/status").with("afterTerm", term).with("wait", wait.toMillis() + "ms"));
+    }
+
     /** Parses a response. A missing, failed or malformed one yields an empty report. */
     public static ServerReport of(HttpTransport.@Nullable Reply reply) {
         if (reply == null || reply.status() != 200) {
@@ -49,6 +57,13 @@ public record ServerReport(
     /** Returns the leader's advertised address, or null. */
     public @Nullable Endpoint leader() {
         return status == null || status.leaderUrl() == null ? null : Endpoint.ofLocation(status.leaderUrl());
+    }
+
+    /** Returns null unless the server has a leader, and thus a recent member list. */
+    public @Nullable Topology topology() {
+        return status == null || status.leader() == null || members == null
+                ? null
+                : new Topology(status.term(), Objects.requireNonNullElse(status.leaderUrl(), ""), members, clusterId);
     }
 
     public boolean isOfCluster(String id) {

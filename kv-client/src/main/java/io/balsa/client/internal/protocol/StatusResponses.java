@@ -5,6 +5,7 @@ import io.balsa.client.ServerStatus;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -42,6 +43,16 @@ public final class StatusResponses {
                 fields.number("transferTerm", 0),
                 fields.number("leaderContactMillis", 0),
                 false);
+    }
+
+    /** Parses a {@code Raft-Topology} header, or the watch event with the same text. */
+    public static Topology topology(String json) throws IOException {
+        JsonFields fields = JsonFields.of(new HttpTransport.Reply(200, "", "", json.getBytes(StandardCharsets.UTF_8)));
+        return new Topology(
+                fields.number("term"),
+                fields.text("leaderUrl", ""),
+                endpoints(fields.array("memberUrls", JsonParser::getString)),
+                fields.text("clusterId"));
     }
 
     private static Set<Endpoint> endpoints(List<String> urls) {

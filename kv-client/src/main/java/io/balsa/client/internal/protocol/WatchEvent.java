@@ -26,6 +26,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         COMPACTED,
         NO_LEADER,
         HEARTBEAT,
+        TOPOLOGY,
         /** An event type that this client does not know, which is ignored. */
         OTHER
     }
@@ -43,6 +44,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
             case "compacted" -> new WatchEvent(Type.COMPACTED, 0, null, false);
             case "no-leader" -> new WatchEvent(Type.NO_LEADER, 0, null, false);
             case "heartbeat" -> new WatchEvent(Type.HEARTBEAT, 0, null, false);
+            case "topology" -> new WatchEvent(Type.TOPOLOGY, 0, null, false);
             case "" -> throw new IOException("a watch event has no type");
             default -> new WatchEvent(Type.OTHER, 0, null, false);
         };

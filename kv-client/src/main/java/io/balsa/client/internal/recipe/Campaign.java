@@ -19,6 +19,7 @@ import io.balsa.client.internal.support.LoggerNames;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Tenure;
 import io.balsa.client.internal.support.TimeLimit;
+import io.balsa.client.internal.watch.SharedWatches;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public final class Campaign {
 
     private final Calls calls;
     private final Locks locks;
+    private final SharedWatches watches;
     private final Leases leases;
     private final LockSpec lock;
     private final Leadership work;
@@ -78,6 +80,7 @@ public final class Campaign {
         }
         this.calls = parts.calls();
         this.locks = parts.locks();
+        this.watches = parts.sharedWatches();
         this.lock = lock;
         this.errors = new RetryErrors(
                 leases::nowNanos,
@@ -126,6 +129,7 @@ public final class Campaign {
     /** Returns the lock, or null if the candidate has withdrawn or was rejected. */
     private @Nullable HeldLock awaitLock() {
         try (Waiter turn = newWaiter();
+                var _ = watches.expectLock(lock.name());
                 LockAcquisition acquisition = locks.acquisition(lock, turn, errors)) {
             latest = acquisition;
             setCandidacy(acquisition);

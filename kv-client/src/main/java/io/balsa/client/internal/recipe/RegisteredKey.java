@@ -128,6 +128,7 @@ public final class RegisteredKey {
             } else if (own.hasEnded()) {
                 forget(own);
             } else {
+                watch.start();
                 Duration idle = own.isAlive() ? writeIfDue(own) : TimeLimit.FOREVER;
                 waiter.await(() -> hasNews, idle);
             }

@@ -43,6 +43,10 @@ public final class Attempts {
                         : noted);
     }
 
+    public boolean has(Endpoint endpoint) {
+        return byEndpoint.containsKey(endpoint);
+    }
+
     public List<Attempt> list() {
         return List.copyOf(byEndpoint.values());
     }

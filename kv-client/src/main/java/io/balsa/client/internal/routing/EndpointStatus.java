@@ -1,7 +1,7 @@
 package io.balsa.client.internal.routing;
 
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** What a client has learned from its requests to one endpoint. Thread-safe, and free of locks. */
@@ -32,13 +32,29 @@ final class EndpointStatus {
 
     static final long NO_TERM = -1;
 
+    /** An older response time says little about the server. */
+    private static final long MEASURED_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
+
     private final AtomicReference<State> state = new AtomicReference<>(State.UNTRIED);
     /** The Raft term in the last response that had one. */
-    private final AtomicLong term = new AtomicLong(NO_TERM);
+    private volatile long term = NO_TERM;
 
     // Each time is written before the state in which it is valid.
     private volatile long respondedAtNanos;
     private volatile long failedAtNanos;
+
+    private volatile long responseNanos;
+    private volatile long measuredAtNanos;
+
+    void recordResponseTime(long tookNanos, long nowNanos) {
+        responseNanos = tookNanos;
+        measuredAtNanos = nowNanos;
+    }
+
+    /** Returns how long the last response took, or 0 if there is no recent one. */
+    long responseNanos(long nowNanos) {
+        return nowNanos - measuredAtNanos < MEASURED_NANOS_MAX ? responseNanos : 0;
+    }
 
     State state() {
         return Objects.requireNonNull(state.get());
@@ -66,11 +82,10 @@ final class EndpointStatus {
     }
 
     long term() {
-        return term.get();
+        return term;
     }
 
-    /** Returns the previous term. */
-    long recordTerm(long reported) {
-        return term.getAndSet(reported);
+    void recordTerm(long reported) {
+        term = reported;
     }
 }

@@ -4,14 +4,18 @@ import io.balsa.client.ServerStatus;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.protocol.ServerReport;
+import io.balsa.client.internal.protocol.Topology;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -24,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * at random to spread clients and kept until it fails or is slow; round-robin would keep hitting a dead server.
  * Members that {@link MemberDiscovery} has reached, and targets of redirects, are used when the others fail.
  * The configured endpoints are never dropped.
+ *
+ * <p>Background work has a <em>home</em>, which is also chosen at random, and forwards to the leader. It changes only when
+ * another server has done work that it has failed to do, so neither an election nor an outage moves it.
  *
  * <p>Each endpoint has a {@linkplain EndpointStatus.State state}, which only {@link #recordResponse} and
  * {@link #recordFailure} change. The route is separate from it, because a server that responds may still be unable to
@@ -45,8 +52,17 @@ public final class Endpoints {
     /** Has no entry for an endpoint of which nothing is known. */
     private final Map<Endpoint, EndpointStatus> statuses = new ConcurrentHashMap<>();
 
+    private final RetryBudget budget;
+
+    /** Gives each client its own order of servers, so that those of a failed home spread over the others. */
+    private final long salt = ThreadLocalRandom.current().nextLong();
+
+    /** When the newest request that has had a response was sent. */
+    private volatile long answeredSentAtNanos;
+
+    private volatile BiConsumer<Cluster, Topology> topologyListener = (_, _) -> {};
     private final AtomicLong newestRevision = new AtomicLong();
-    private final AtomicLong routeChanges = new AtomicLong();
+    private final AtomicLong failures = new AtomicLong();
 
     private final Set<Endpoint> recentLeaders = ConcurrentHashMap.newKeySet();
 
@@ -60,6 +76,7 @@ public final class Endpoints {
     private final List<Endpoint> known;
 
     private int preferred;
+    private Endpoint home;
     /** The leader's URL as a follower last reported it, and its parsed form. */
     private String advertisedUrl = "";
 
@@ -74,6 +91,9 @@ public final class Endpoints {
         this.followsReplacement = followsReplacement;
         this.nanoTime = nanoTime;
         this.preferred = ThreadLocalRandom.current().nextInt(known.size());
+        this.home = known.get(preferred);
+        this.budget = new RetryBudget(nanoTime);
+        this.answeredSentAtNanos = nanoTime.getAsLong();
     }
 
     /** Returns an instance with a single endpoint, which never learns others. */
@@ -84,6 +104,10 @@ public final class Endpoints {
     /** Returns the cluster that new requests must expect. */
     public Cluster cluster() {
         return cluster;
+    }
+
+    public RetryBudget budget() {
+        return budget;
     }
 
     long nanoTime() {
@@ -125,7 +149,11 @@ public final class Endpoints {
                 return candidate;
             }
         }
-        // Last resort: the leader that a follower named, even though its address has not been verified.
+        return lastResort(tried);
+    }
+
+    /** Returns the leader that a follower has named, even though its address has not been verified. */
+    private synchronized @Nullable Endpoint lastResort(Set<Endpoint> tried) {
         return advertised == null
                         || tried.contains(advertised)
                         || stateOf(advertised).hasFailed()
@@ -133,10 +161,45 @@ public final class Endpoints {
                 : advertised;
     }
 
+    /** Like {@link #choose}, for background work. Servers that have just failed come last. */
+    public synchronized @Nullable Endpoint chooseHome(Set<Endpoint> tried) {
+        if (!tried.contains(home) && !hasJustFailed(home)) {
+            return home;
+        }
+        return known.stream()
+                .filter(server -> !tried.contains(server))
+                .min(Comparator.comparing(this::hasJustFailed)
+                        .thenComparing(server -> !server.equals(home))
+                        .thenComparingLong(server -> new SplittableRandom(salt + server.hashCode()).nextLong()))
+                .orElseGet(() -> lastResort(tried));
+    }
+
+    /** Like {@link #chooseHome}, for a long poll. A leader that has just responded comes first, because it is fastest. */
+    public @Nullable Endpoint chooseForWait(Set<Endpoint> tried) {
+        Endpoint presumed = leader;
+        return presumed != null && !tried.contains(presumed) && showsLife(presumed, ALIVE_NANOS_MAX)
+                ? presumed
+                : chooseHome(tried);
+    }
+
+    /** Makes a server that has done background work the home. */
+    public synchronized void settleAt(Endpoint endpoint) {
+        if (!endpoint.equals(home) && known.contains(endpoint)) {
+            home = endpoint;
+        }
+    }
+
+    /** Moves the home away from this server, unless all others have failed. */
+    public synchronized void leaveHome(Endpoint endpoint) {
+        Endpoint next = endpoint.equals(home) ? chooseHome(Set.of(endpoint)) : null;
+        if (next != null && !hasJustFailed(next)) {
+            settleAt(next);
+        }
+    }
+
     public synchronized void setLeader(Endpoint endpoint) {
         if (!endpoint.equals(leader) && mayUse(endpoint)) {
             leader = endpoint;
-            routeChanges.incrementAndGet();
             recentLeaders.add(endpoint);
             add(endpoint);
         }
@@ -146,6 +209,16 @@ public final class Endpoints {
     public void leaderReportedBy(Endpoint source, Endpoint named) {
         if (!named.equals(leader) && !isBehind(source)) {
             setLeader(named);
+        }
+    }
+
+    /** Like {@link #leaderReportedBy}, for news that no call needs yet. It therefore causes no probe of an unusable leader. */
+    public synchronized void leaderAnnouncedBy(Endpoint source, String leaderUrl) {
+        Endpoint named = advertise(leaderUrl);
+        if (named != null && isUsable(named)) {
+            leaderReportedBy(source, named);
+        } else if (leader != null && isBehind(leader) && wasLeader(leader)) {
+            leader = null;
         }
     }
 
@@ -161,7 +234,7 @@ public final class Endpoints {
 
     /** Prefers another server to this one, and tells the listener, if it has not reported the latest term. */
     public void leaveIfBehind(Endpoint endpoint) {
-        if (isOutdated(termAt(endpoint)) && avoid(endpoint)) {
+        if (isOutdated(termAt(endpoint)) && preferOtherThan(endpoint)) {
             leftBehindListener.accept(endpoint);
         }
     }
@@ -201,6 +274,7 @@ public final class Endpoints {
             recentLeaders.remove(endpoint);
             preferred = (preferred > index ? preferred - 1 : preferred) % known.size();
             leader = endpoint.equals(leader) ? null : leader;
+            home = endpoint.equals(home) ? known.get(preferred) : home;
         }
     }
 
@@ -230,11 +304,8 @@ public final class Endpoints {
         return known.contains(endpoint) && !stateOf(endpoint).hasFailed();
     }
 
-    /**
-     * Sets the listener that is called when a follower reports a leader address that is not {@link #isUsable usable},
-     * because this client does not know the address yet or its last attempt there failed.
-     */
-    public void onUnverifiedLeader(Consumer<Endpoint> listener) {
+    /** Sets the listener for a server that the client would use if it were {@link #isUsable usable}. It must not block. */
+    public void onUnverified(Consumer<Endpoint> listener) {
         verifier = listener;
     }
 
@@ -245,12 +316,7 @@ public final class Endpoints {
     void forwardedBy(Endpoint follower, String leaderUrl) {
         Endpoint named;
         synchronized (this) {
-            if (!leaderUrl.equals(advertisedUrl)) {
-                Endpoint parsed = Endpoint.ofLocation(leaderUrl);
-                advertisedUrl = leaderUrl;
-                advertised = parsed != null && mayUse(parsed) ? parsed : null;
-            }
-            named = advertised;
+            named = advertise(leaderUrl);
             if (named != null && isUsable(named)) {
                 leaderReportedBy(follower, named);
                 return;
@@ -260,6 +326,21 @@ public final class Endpoints {
         if (named != null) {
             verifier.accept(named);
         }
+    }
+
+    /** Remembers the leader's URL, and returns its endpoint if the client may use that. */
+    private synchronized @Nullable Endpoint advertise(String leaderUrl) {
+        if (!leaderUrl.equals(advertisedUrl)) {
+            Endpoint parsed = Endpoint.ofLocation(leaderUrl);
+            advertisedUrl = leaderUrl;
+            advertised = parsed != null && mayUse(parsed) ? parsed : null;
+        }
+        return advertised;
+    }
+
+    /** Sets the listener for the leader and the members in a status. */
+    public void onTopology(BiConsumer<Cluster, Topology> listener) {
+        topologyListener = listener;
     }
 
     /** Records a failed or unanswered request, and drops a discovered endpoint that has never responded. */
@@ -274,18 +355,22 @@ public final class Endpoints {
      * and it has not failed recently, because it may be on an unreachable network.
      */
     public synchronized boolean isWorthTrying(Endpoint endpoint) {
+        return known.contains(endpoint) || (learns && !hasJustFailed(endpoint));
+    }
+
+    boolean hasJustFailed(Endpoint endpoint) {
         EndpointStatus status = statuses.get(endpoint);
-        return known.contains(endpoint)
-                || (learns && (status == null || status.nanosSinceFailure(nanoTime.getAsLong()) > AVOID_NANOS));
+        return status != null && status.nanosSinceFailure(nanoTime.getAsLong()) <= AVOID_NANOS;
     }
 
     public void recordTerm(Endpoint endpoint, long term) {
         if (term < 0 || term == termAt(endpoint)) {
             return;
         }
-        if (statusOf(endpoint).recordTerm(term) != EndpointStatus.NO_TERM) {
-            routeChanges.incrementAndGet();
+        if (termAt(endpoint) != EndpointStatus.NO_TERM && cluster.features().mayBeProxy(endpoint)) {
+            failures.incrementAndGet(); // Other connections to this address may lead to a leader that hangs.
         }
+        statusOf(endpoint).recordTerm(term);
         if (!endpoint.equals(leader)) {
             recentLeaders.remove(endpoint);
         }
@@ -321,7 +406,7 @@ public final class Endpoints {
 
     /** Stops treating an endpoint that failed a request as the leader or the preferred server. Its state stays the same. */
     public synchronized void routeAround(Endpoint endpoint) {
-        routeChanges.incrementAndGet();
+        failures.incrementAndGet();
         if (endpoint.equals(leader)) {
             leader = null;
         }
@@ -330,8 +415,17 @@ public final class Endpoints {
         }
     }
 
-    /** Prefers another server to a slow one. Returns false if all others have failed since their last response. */
-    public synchronized boolean avoid(Endpoint slow) {
+    /** Moves reads and the home away from a slow server. Returns false if all others have failed since their last response. */
+    public boolean avoid(Endpoint slow) {
+        if (preferOtherThan(slow)) {
+            leaveHome(slow);
+            return true;
+        }
+        all().forEach(verifier);
+        return false;
+    }
+
+    private synchronized boolean preferOtherThan(Endpoint slow) {
         for (int i = 0; i < known.size(); i++) {
             int index = (preferred + i) % known.size();
             if (!known.get(index).equals(slow) && isUsable(known.get(index))) {
@@ -342,9 +436,14 @@ public final class Endpoints {
         return false;
     }
 
-    /** Returns a number that grows when a server fails a request, the leader changes, or a new term is reported. */
-    public long routeChanges() {
-        return routeChanges.get();
+    /** Notes that a connection has left a request without a response, although its endpoint may work. */
+    public void recordOvertaken() {
+        failures.incrementAndGet();
+    }
+
+    /** Returns a number that grows when a request fails or is overtaken, and with each election behind a proxy. */
+    public long failures() {
+        return failures.get();
     }
 
     public @Nullable Endpoint leader() {
@@ -364,9 +463,7 @@ public final class Endpoints {
      * not known to be the leader and has not responded recently, so its process may be paused.
      */
     public boolean isUncertain(Endpoint chosen) {
-        return !chosen.equals(leader())
-                && hasSeveral()
-                && nanosSinceResponse(chosen, nanoTime.getAsLong()) > ALIVE_NANOS_MAX;
+        return !chosen.equals(leader()) && hasSeveral() && !showsLife(chosen, ALIVE_NANOS_MAX);
     }
 
     /** Records the status in a report, if it has one. */
@@ -378,10 +475,45 @@ public final class Endpoints {
             recordRevision(status.revision());
             recordTerm(server, status.term());
         }
+        Topology topology = report.topology();
+        if (topology != null) {
+            topologyListener.accept(of, topology);
+        }
     }
 
-    void recordResponse(Endpoint endpoint) {
+    /** Records that the server has sent something, such as a response or a heartbeat. */
+    public void recordResponse(Endpoint endpoint) {
         statusOf(endpoint).recordResponse(nanoTime.getAsLong());
+    }
+
+    /** Records how long a response took that did not wait for an event. */
+    public void recordResponseTime(Endpoint endpoint, long tookNanos) {
+        long now = nanoTime.getAsLong();
+        statusOf(endpoint).recordResponseTime(tookNanos, now);
+        budget.responded(tookNanos, now);
+        recordAnswered(now - tookNanos);
+    }
+
+    void recordAnswered(long sentAtNanos) {
+        if (sentAtNanos - answeredSentAtNanos > 0) {
+            answeredSentAtNanos = sentAtNanos; // A race can only lose evidence, which the next response brings again.
+        }
+    }
+
+    /** Returns how long the server's last response took, or 0 if there is no recent one. */
+    public long responseNanos(Endpoint endpoint) {
+        EndpointStatus status = statuses.get(endpoint);
+        return status == null ? 0 : status.responseNanos(nanoTime.getAsLong());
+    }
+
+    /** Returns whether any server has responded to a request that was sent after this time. */
+    public boolean hasAnsweredAfter(long nanos) {
+        return answeredSentAtNanos - nanos > 0;
+    }
+
+    /** Returns whether the server has sent anything within this time. */
+    public boolean showsLife(Endpoint endpoint, long withinNanos) {
+        return nanosSinceResponse(endpoint, nanoTime.getAsLong()) <= withinNanos;
     }
 
     void recordRevision(long revision) {

@@ -1,14 +1,11 @@
 package io.balsa.client.internal.routing;
 
-import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +26,12 @@ public final class RetryPacer {
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(100).toNanos();
     /** Leaves time to confirm all leases within five seconds of a recovery. */
     private static final long PAUSE_NANOS_MAX = Duration.ofMillis(3_500).toNanos();
-    /** Leaves time for a waiter, which renews every 3.75 s, to reach another server within five seconds of a hang. */
-    private static final long TIMEOUT_NANOS = Duration.ofMillis(750).toNanos();
+
+    private static final long NEW_CONNECTION_NANOS_MIN =
+            Duration.ofMillis(1_500).toNanos();
 
     private final Scheduler timer;
-    private final Map<Endpoint, Long> slowNanos = new ConcurrentHashMap<>();
+
     private volatile long lastResponseNanos;
     /** Changed under the lock. */
     private volatile boolean isBackingOff;
@@ -69,28 +67,13 @@ public final class RetryPacer {
     }
 
     /** Records how long a server took to respond. */
-    public void responded(Endpoint server, long nanos) {
+    public void responded(long nanos) {
         lastResponseNanos = nanos;
-        slowNanos.compute(server, (key, before) -> 2 * nanos > TIMEOUT_NANOS ? nanos : null);
-    }
-
-    /**
-     * Returns how long a renewal waits for a server before it also tries another. That grows with the server's last
-     * response time and with {@code ageNanos}, up to half of the renewal's deadline.
-     */
-    public long timeoutNanos(Endpoint server, long ageNanos, long deadlineNanos) {
-        long grown = 2 * Math.max(ageNanos, slowNanos.getOrDefault(server, 0L));
-        return Math.min(deadlineNanos / 2, Math.max(grown, Math.min(TIMEOUT_NANOS, deadlineNanos / 4)));
-    }
-
-    /** Returns the age of a renewal, or that of the backoff if it is older. */
-    public synchronized long ageNanos(long elapsedNanos) {
-        return Math.max(elapsedNanos, isBackingOff ? timer.nanoTime() - backoffSinceNanos : 0);
     }
 
     /** Returns how long to allow for a request on a new connection, which takes up to four round trips. */
     public long newConnectionNanos() {
-        return Math.max(2 * TIMEOUT_NANOS, 4 * lastResponseNanos);
+        return Math.max(NEW_CONNECTION_NANOS_MIN, 4 * lastResponseNanos);
     }
 
     /** Restarts the turns if an internal error has dropped their timer. */
@@ -129,6 +112,9 @@ public final class RetryPacer {
 
     /** Background work that retries until it succeeds. It has one retry at a time. */
     public final class Job {
+        /** Whether the work loses nothing by waiting for a slow server. */
+        public volatile boolean mayWait;
+
         // Guarded by the pacer.
         private long pauseNanosMax = TimeLimit.FOREVER.toNanos();
         private boolean isFailing;

@@ -32,6 +32,8 @@ public final class StatusCheck {
     /** A write that goes ahead may need two more round trips, so a short deadline first allows for one of this length. */
     private static final long WAIT_NANOS_MIN = Duration.ofMillis(250).toNanos();
 
+    private static final Duration OTHERS_DELAY = Duration.ofMillis(100);
+
     /** A write that waits for the status. */
     public interface Waiter {
         /** Continues the write. {@code error} is null unless the endpoint cannot serve it now. */
@@ -78,11 +80,8 @@ public final class StatusCheck {
             rounds.put(server, begun);
         }
         begun.query();
-        // The chosen server may hang, and any other can offer sessions.
-        for (Endpoint other : endpoints.all()) {
-            if (!other.equals(server)) {
-                begun.send(other, ServerReport.STATUS, () -> {}, (reply, failure) -> begun.accept(other, reply));
-            }
+        if (endpoints.hasSeveral()) {
+            timer.arm(OTHERS_DELAY, begun::queryOthers);
         }
     }
 
@@ -91,6 +90,7 @@ public final class StatusCheck {
         private final Operation<?> write;
         private final Cluster cluster = endpoints.cluster();
         private final AtomicBoolean hasEnded = new AtomicBoolean();
+        private final AtomicBoolean hasQueriedOthers = new AtomicBoolean();
         private final AtomicBoolean hasProbedSilence = new AtomicBoolean();
 
         // Guarded by the check.
@@ -125,13 +125,34 @@ public final class StatusCheck {
                 if (affectsWritesToo(reply, failure)) {
                     end(null);
                 } else {
+                    queryOthers();
                     probe(reply == null || !isDenial(reply));
                 }
             });
         }
 
+        /** The chosen server may hang, and any other can offer sessions. */
+        void queryOthers() {
+            if (endpoints.hasSeveral()
+                    && !hasEnded.get()
+                    && !hasQueriedOthers.getAndSet(true)
+                    && endpoints.budget().take()) {
+                endpoints.all().stream()
+                        .filter(other -> !other.equals(server))
+                        .forEach(other ->
+                                send(other, ServerReport.STATUS, () -> {}, (reply, _) -> accept(other, reply)));
+            }
+        }
+
         /** Repeats the query, which a load balancer may have sent to a hung server. */
         private void querySilent() {
+            if (hasEnded.get()) {
+                return;
+            }
+            if (!endpoints.budget().take()) {
+                timer.arm(SlowQueries.TIMEOUT, this::querySilent);
+                return;
+            }
             query();
             if (!hasProbedSilence.getAndSet(true)) {
                 probe(true);
@@ -193,7 +214,7 @@ public final class StatusCheck {
             }
             HttpTransport.Exchange exchange = transport.open(to, request.expecting(cluster));
             AtomicBoolean isLate = new AtomicBoolean();
-            Runnable cancel = timer.arm(SlowQueries.TIMEOUT, () -> {
+            Runnable cancel = timer.arm(SlowQueries.TIMEOUT.plusNanos(endpoints.responseNanos(to)), () -> {
                 isLate.set(true);
                 slowQueries.timedOut(to, exchange);
                 onSilence.run();

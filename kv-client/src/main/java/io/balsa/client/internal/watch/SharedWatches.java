@@ -50,6 +50,9 @@ public final class SharedWatches extends Supervisor.Task {
     /** The topics that wait for a stream. They collect while another is starting, so that a burst opens full streams. */
     private final Set<Subscription.Topic> pending = new LinkedHashSet<>();
 
+    /** The topics that need no stream yet, and join the next one. An instance thus starts with one stream for all its work. */
+    private final Set<Subscription.Topic> expected = new LinkedHashSet<>();
+
     private final List<SharedStream> streams = new ArrayList<>();
     private long lastId;
     private boolean hasWarned;
@@ -63,19 +66,30 @@ public final class SharedWatches extends Supervisor.Task {
         watches.supervisor.add(this);
     }
 
-    /** Follows a key. {@code listener} runs when something may have changed, and must only wake a thread. */
+    /**
+     * Follows a key, at the latest after {@link Subscription#start}.
+     *
+     * @param listener runs when something may have changed, and must only wake a thread
+     */
     public synchronized Subscription ofKey(Key key, Runnable listener) {
         return subscribe(new WatchRequest.Selector("key", key), --lastId, listener);
     }
 
-    /** Like {@link #ofKey}, for the keys with a prefix. */
+    /** Follows the keys with a prefix. */
     public synchronized Subscription ofPrefix(Key prefix, Runnable listener) {
-        return subscribe(new WatchRequest.Selector("prefix", prefix), --lastId, listener);
+        return subscribe(new WatchRequest.Selector("prefix", prefix), --lastId, listener)
+                .start();
     }
 
-    /** Like {@link #ofKey}, for a lock. The listener learns only of the holder {@code fence}, or of all if that is 0. */
+    /** Follows a lock. The listener learns only of the holder {@code fence}, or of all if that is 0. */
     public synchronized Subscription ofLock(String name, long fence, Runnable listener) {
-        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), fence == 0 ? --lastId : fence, listener);
+        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), fence == 0 ? --lastId : fence, listener)
+                .start();
+    }
+
+    /** Adds a lock to any stream that opens meanwhile, so that a wait for it will need no other. */
+    public synchronized Subscription expectLock(String name) {
+        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), --lastId, () -> {});
     }
 
     /** Notes that a request which was sent at that time has just succeeded. */
@@ -95,16 +109,23 @@ public final class SharedWatches extends Supervisor.Task {
     private Subscription subscribe(WatchRequest.Selector selector, long id, Runnable listener) {
         Subscription.Topic topic = topics.computeIfAbsent(selector, Subscription.Topic::new);
         Subscription subscription = new Subscription(this, topic, id, listener);
-        if (topic.stream == null) {
-            pending.add(topic);
+        if (topic.stream == null && !pending.contains(topic)) {
+            expected.add(topic);
         }
         topic.subscriptions.put(id, subscription);
-        try {
-            openPending();
-        } catch (RuntimeException | Error closedOrOutOfMemory) {
-            watches.supervisor.report(closedOrOutOfMemory); // The next check tries again.
-        }
         return subscription;
+    }
+
+    synchronized void start(Subscription.Topic topic) {
+        try {
+            if (expected.contains(topic)) {
+                pending.addAll(expected);
+                expected.clear();
+                openPending();
+            }
+        } catch (RuntimeException | Error closedOrOutOfMemory) {
+            watches.supervisor.report(closedOrOutOfMemory); // The next repair tries again.
+        }
     }
 
     /** A topic stays in its stream until that is replaced, because removing it would need a new one. */
@@ -115,6 +136,7 @@ public final class SharedWatches extends Supervisor.Task {
         }
         SharedStream stream = topic.stream;
         if (stream == null) {
+            expected.remove(topic);
             pending.remove(topic);
             topics.remove(topic.selector);
         } else if (stream.topics.stream().noneMatch(stream::isUsed)) {

@@ -59,6 +59,12 @@ public final class Subscription implements AutoCloseable {
         this.listener = listener;
     }
 
+    /** Opens a stream for this subscription, unless it has one. */
+    public Subscription start() {
+        owner.start(topic);
+        return this;
+    }
+
     void wake() {
         listener.run();
     }

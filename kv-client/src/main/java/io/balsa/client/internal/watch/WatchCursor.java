@@ -92,7 +92,7 @@ final class WatchCursor {
                 buffered.clear();
             }
             case NO_LEADER -> throw new IOException("the server has no leader");
-            case HEARTBEAT, OTHER -> {}
+            case HEARTBEAT, TOPOLOGY, OTHER -> {}
         }
     }
 

@@ -91,7 +91,8 @@ public record WatchRequest(List<Selector> selectors, boolean isInitial, long fir
         target.with("from", (Object) (next < 0 ? null : next))
                 .flag("initial", isInitial)
                 .flag("previous", hasPrevious);
-        return Operation.getRequest(target).with(Map.of("Accept", "application/x-ndjson", "Watch-Heartbeat", "true"));
+        return Operation.getRequest(target)
+                .with(Map.of("Accept", "application/x-ndjson", "Watch-Heartbeat", "true", "Raft-Topology", "true"));
     }
 
     @Override

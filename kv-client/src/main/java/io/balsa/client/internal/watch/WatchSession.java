@@ -19,15 +19,18 @@ import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.LoggerNames;
 import io.balsa.client.internal.support.OneLine;
-import io.balsa.client.internal.support.StepChain;
+import io.balsa.client.internal.support.Supervisor;
 import io.balsa.client.internal.support.TimeLimit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -36,20 +39,19 @@ import org.jspecify.annotations.Nullable;
  * runs at a time and starts the next. Only the methods that close its connection are called concurrently.
  * After an internal error, {@link #recover} reconnects.
  */
-public final class WatchSession implements Watch {
-    /** The timeout for the first event, which should take no longer than a linearizable read. */
-    private static final Duration FIRST_EVENT_TIMEOUT = Duration.ofSeconds(10);
+public final class WatchSession extends Supervisor.Task implements Watch {
+
     /**
      * The minimum lifetime of a connection that resets the backoff. Without it, servers that close every watch
      * immediately would cause a tight reconnect loop.
      */
     private static final long STABLE_CONNECTION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The silence after which a server counts as hung: three of its heartbeats. */
-    private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(4_500);
-
     /** Limits how often a watch leaves a slow server, which may turn out to be the only reachable one. */
     private static final long MOVE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
+
+    /** The supervisor's ticks after which a read that is complete or overdue counts as dropped. */
+    private static final int LATE_TICKS_MAX = 20;
 
     private static final int ERROR_BYTES_MAX = 64 << 10;
 
@@ -74,7 +76,6 @@ public final class WatchSession implements Watch {
 
     private final Watches watches;
     private final Runnable ended;
-    private final StepChain steps;
     private final RetryPacer.Job job;
     /**
      * Unblocks the caller of {@code watch()}: with true if a server has started the watch, and otherwise as
@@ -115,7 +116,17 @@ public final class WatchSession implements Watch {
     private long lastEventAtNanos;
     private LineSplitter lines = new LineSplitter();
     private final ByteArrayOutputStream errorBody = new ByteArrayOutputStream();
-    private volatile HttpTransport.@Nullable Stream stream;
+    private volatile @Nullable StreamReader stream;
+
+    /** The read whose result no step has taken yet, or null. */
+    private final AtomicReference<@Nullable CompletableFuture<?>> unhandledRead = new AtomicReference<>();
+
+    /** Whether an internal error has ended a step before it could start the next. */
+    private volatile boolean isDropped;
+
+    // Confined to the supervisor's thread.
+    private @Nullable CompletableFuture<?> lateRead;
+    private int lateTicks;
 
     /** @param deadline the time in which the watch must start, or null if the listener handles gaps itself */
     WatchSession(
@@ -139,11 +150,14 @@ public final class WatchSession implements Watch {
         this.ended = ended;
         this.started = started;
         this.job = watches.pacer.new Job();
-        this.steps = new StepChain(watches.supervisor, this::recover);
     }
 
     void start() {
-        steps.start(this::connectInBackground);
+        watches.supervisor.add(this);
+        connectInBackground();
+        if (listener.isClosed()) {
+            watches.supervisor.remove(this);
+        }
     }
 
     /** Returns whether the listener could not be told of the writes that a late start would miss. */
@@ -168,7 +182,50 @@ public final class WatchSession implements Watch {
     }
 
     private void connectInBackground() {
-        watches.run(steps.next(Duration.ZERO, this::connect));
+        run(this::connect);
+    }
+
+    /** Runs a step on a thread that may block. */
+    private void run(Runnable step) {
+        try {
+            watches.threads.execute(() -> {
+                try {
+                    step.run();
+                } catch (RuntimeException | Error internal) {
+                    drop(internal);
+                }
+            });
+        } catch (RejectedExecutionException closed) {
+            // The client was closed, and its watches with it.
+        } catch (RuntimeException | Error internal) {
+            drop(internal);
+        }
+    }
+
+    private void drop(Throwable internal) {
+        unhandledRead.set(null);
+        isDropped = true;
+        watches.supervisor.report(internal);
+    }
+
+    /** Reconnects after an internal error has dropped a step, the result of a read, or its timeout. */
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    protected void repair(long nowNanos) {
+        CompletableFuture<?> read = unhandledRead.get();
+        StreamReader open = stream;
+        boolean isDue =
+                read != null && open != null && (read.isDone() || open.silence().compareTo(Watches.IDLE_TIMEOUT) > 0);
+        lateTicks = isDue && read == lateRead ? lateTicks + 1 : 0;
+        lateRead = read;
+        if (lateTicks > LATE_TICKS_MAX && unhandledRead.compareAndSet(read, null)) {
+            isDropped = true;
+        }
+        if (isDropped) {
+            Runnable recover = this::recover;
+            isDropped = false;
+            run(recover);
+        }
     }
 
     private void recover() {
@@ -181,7 +238,7 @@ public final class WatchSession implements Watch {
     }
 
     private void closeConnection() {
-        HttpTransport.Stream open = stream;
+        StreamReader open = stream;
         if (open != null) {
             open.close();
         }
@@ -199,8 +256,8 @@ public final class WatchSession implements Watch {
 
     /** Reconnects if the watch uses this server. Thread-safe. */
     void leave(Endpoint server) {
-        HttpTransport.Stream open = stream;
-        if (open != null && server.equals(currentEndpoint)) {
+        StreamReader open = stream;
+        if (open != null && server.equals(open.server)) {
             open.close();
         }
     }
@@ -224,18 +281,17 @@ public final class WatchSession implements Watch {
         if (cluster.isReplaced()) {
             followReplacement();
         }
-        Endpoint chosen = watches.endpoints.choose(false, tried);
+        Endpoint chosen = watches.endpoints.chooseHome(tried);
         if (chosen == null) {
             tried.clear();
             if (!mustStartInTime()) {
                 started.complete(false);
             }
-            if (!hasReceivedEventThisRound && !isDisconnected && started.isDone()) {
-                isDisconnected = true;
-                listener.disconnected(lastFailure);
+            if (!hasReceivedEventThisRound) {
+                reportDisconnected(lastFailure);
             }
             hasReceivedEventThisRound = false;
-            job.retry(TimeLimit.FOREVER, steps.next(TimeLimit.FOREVER, this::connectInBackground));
+            job.retry(TimeLimit.FOREVER, this::connectInBackground);
             return;
         }
         tried.add(chosen);
@@ -250,32 +306,46 @@ public final class WatchSession implements Watch {
         if (hasStartingPoint && cursor.hasNoPosition()) {
             cursor.startedLate(); // The last connection ended before it delivered a revision to resume from.
         }
-        HttpTransport.Stream opened =
-                watches.transport.stream(chosen, request.request(cursor.begin()).expecting(cluster));
+        StreamReader opened =
+                new StreamReader(chosen, request.request(cursor.begin()).expecting(cluster), watches);
         stream = opened;
         readNext(opened);
     }
 
-    private void readNext(HttpTransport.Stream from) {
+    private void reportDisconnected(String why) {
+        if (!isDisconnected && started.isDone()) {
+            isDisconnected = true;
+            listener.disconnected(why);
+        }
+    }
+
+    private void readNext(StreamReader from) {
         if (listener.isClosed()) {
             from.close();
             return;
         }
-        Duration timeout = hasReceivedEvent && !hasHeartbeats ? Watches.IDLE_TIMEOUT : HEARTBEAT_TIMEOUT;
-        CompletableFuture<HttpTransport.Part> read = from.read(timeout, watches.timer);
-        var _ = read.whenCompleteAsync(
-                steps.after(read, timeout, (part, failure) -> onRead(from, part, failure)), watches.threads);
+        CompletableFuture<HttpTransport.Part> read = from.read(hasHeartbeats || !hasReceivedEvent);
+        unhandledRead.set(read);
+        var _ = read.whenComplete((part, failure) -> run(() -> {
+            if (unhandledRead.compareAndSet(read, null)) {
+                onRead(from, part, failure);
+            }
+        }));
     }
 
-    private void onRead(HttpTransport.Stream from, HttpTransport.@Nullable Part part, @Nullable Throwable failure) {
+    private void onRead(StreamReader from, HttpTransport.@Nullable Part part, @Nullable Throwable failure) {
         try {
             if (part == null) {
                 reportIfTlsFailed(TransportException.of(failure));
+                if (from.silence().compareTo(StreamReader.SILENCE_MAX) >= 0 && (hasHeartbeats || !hasReceivedEvent)) {
+                    reportDisconnected(from.server + ": no server responds");
+                }
                 throw new IOException(failure == null ? "cancelled" : failure.getMessage());
             }
             if (part.status() == 200) {
                 cluster.responded();
-                lines.add(part.bytes(), this::event);
+                watches.endpoints.recordResponse(from.server);
+                lines.add(part.bytes(), line -> event(from.server, line));
                 if (netChanges != null) {
                     netChanges.setWithinEvent(lines.isWithinLine());
                 }
@@ -333,10 +403,14 @@ public final class WatchSession implements Watch {
         }
     }
 
-    private void event(byte[] line) throws IOException {
+    private void event(Endpoint server, byte[] line) throws IOException {
         WatchEvent event = WatchEvent.read(line);
         if (event.type() == WatchEvent.Type.HEARTBEAT) {
             heartbeat();
+            return;
+        }
+        if (event.type() == WatchEvent.Type.TOPOLOGY) {
+            watches.discovery.announced(cluster, server, new String(line, StandardCharsets.UTF_8));
             return;
         }
         boolean isDelivered = event.type() == WatchEvent.Type.CHANGE && (netChanges == null || !netChanges.isLoading());
@@ -351,6 +425,9 @@ public final class WatchSession implements Watch {
         if (!hasReceivedEvent && event.type() != WatchEvent.Type.NO_LEADER) {
             cluster.markServed();
             watches.pacer.succeeded();
+            if (tried.size() > 1) {
+                watches.endpoints.settleAt(server);
+            }
         }
         cursor.accept(event);
         lastEventAtNanos = watches.timer.nanoTime();
@@ -359,10 +436,7 @@ public final class WatchSession implements Watch {
         isDisconnected = false;
         tlsFailed.clear();
         hasTriedNewToken = false;
-        if (event.isServerSlow()
-                && currentEndpoint != null
-                && watches.timer.nanoTime() - nextMoveNanos >= 0
-                && watches.endpoints.avoid(currentEndpoint)) {
+        if (event.isServerSlow() && watches.timer.nanoTime() - nextMoveNanos >= 0 && watches.endpoints.avoid(server)) {
             nextMoveNanos = watches.timer.nanoTime() + MOVE_NANOS_MIN;
             throw new IOException("the server is slow");
         }
@@ -371,7 +445,7 @@ public final class WatchSession implements Watch {
     /** Notes that the server is running, which does not show that the watch advances. */
     private void heartbeat() throws IOException {
         hasHeartbeats = true;
-        Duration timeout = hasReceivedEvent ? Watches.IDLE_TIMEOUT : FIRST_EVENT_TIMEOUT;
+        Duration timeout = Watches.IDLE_TIMEOUT;
         if (watches.timer.nanoTime() - lastEventAtNanos > timeout.toNanos()) {
             throw new IOException("no event received for " + timeout.toSeconds() + " s");
         }
@@ -417,22 +491,18 @@ public final class WatchSession implements Watch {
         hasTriedNewToken = true;
         CompletableFuture<Boolean> hasNewToken =
                 mayBeOld ? watches.credentials.isNewerThan(tokenReadAtNanos) : CompletableFuture.completedFuture(false);
-        var _ = hasNewToken.whenCompleteAsync(
-                steps.after(hasNewToken, Watches.IDLE_TIMEOUT, (again, failure) -> {
-                    if (failure != null || again) {
-                        tried.clear();
-                        connect();
-                    } else if (mustStartInTime()
-                            && Problem.isInvalid(why.code())
-                            && started.completeExceptionally(why)) {
-                        close();
-                    } else {
-                        started.complete(false);
-                        listener.refused(why);
-                        close();
-                    }
-                }),
-                watches.threads);
+        var _ = hasNewToken.whenComplete((again, failure) -> run(() -> {
+            if (failure != null || again) {
+                tried.clear();
+                connect();
+            } else if (mustStartInTime() && Problem.isInvalid(why.code()) && started.completeExceptionally(why)) {
+                close();
+            } else {
+                started.complete(false);
+                listener.refused(why);
+                close();
+            }
+        }));
     }
 
     /** Reconnects to another server after a connection has ended. */
@@ -461,7 +531,7 @@ public final class WatchSession implements Watch {
         watches.unregister(this);
         ended.run();
         started.complete(false);
-        steps.end();
+        watches.supervisor.remove(this);
     }
 
     @Override

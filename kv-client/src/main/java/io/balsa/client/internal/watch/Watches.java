@@ -11,7 +11,9 @@ import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.net.HttpTransport;
 import io.balsa.client.internal.net.TokenSource;
 import io.balsa.client.internal.routing.Endpoints;
+import io.balsa.client.internal.routing.MemberDiscovery;
 import io.balsa.client.internal.routing.RetryPacer;
+import io.balsa.client.internal.routing.SilenceProbe;
 import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.Scheduler;
 import io.balsa.client.internal.support.Supervisor;
@@ -38,6 +40,8 @@ public final class Watches implements AutoCloseable {
     final TokenSource credentials;
     final ExceptionFactory exceptions;
     final RetryPacer pacer;
+    final MemberDiscovery discovery;
+    final SilenceProbe silenceProbe;
     /** Runs the listeners. An idle watch occupies no thread. */
     final ExecutorService threads;
 
@@ -55,6 +59,8 @@ public final class Watches implements AutoCloseable {
         this.credentials = calls.credentials();
         this.exceptions = calls.exceptions();
         this.pacer = calls.pacer();
+        this.discovery = calls.discovery();
+        this.silenceProbe = calls.silenceProbe();
         this.timer = calls.clock();
         this.threads = threads;
         this.supervisor = supervisor;

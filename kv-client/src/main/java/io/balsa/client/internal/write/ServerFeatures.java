@@ -85,6 +85,10 @@ public final class ServerFeatures {
         }
     }
 
+    public void recordMembers(Set<Endpoint> advertised) {
+        members = advertised;
+    }
+
     /** Records the offer of sessions that any response may contain. */
     void recordOffer(HttpTransport.Reply reply) {
         if (reply.writeSince() > since || (reply.writeSince() >= 0 && sessions != Sessions.OFFERED)) {

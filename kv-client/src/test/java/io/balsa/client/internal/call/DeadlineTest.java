@@ -131,6 +131,7 @@ final class DeadlineTest {
                                 reply -> "done"),
                         new CallOptions(
                                 Duration.ofSeconds(20), Consistency.LINEARIZABLE, null, null, null, () -> -1, false)),
+                AttemptPolicy.ORDINARY,
                 one,
                 (endpoint, operation, cluster) -> hanging,
                 ClientInternals.shared(one, noOther, clock));

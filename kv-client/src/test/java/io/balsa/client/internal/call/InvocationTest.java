@@ -61,6 +61,7 @@ final class InvocationTest {
                 new Call<>(
                         new Operation<>("put", null, false, false, () -> request, null, decoder),
                         new CallOptions(DEADLINE, Consistency.LINEARIZABLE, null, null, null, () -> 0, false)),
+                AttemptPolicy.ORDINARY,
                 endpoints,
                 (endpoint, operation, cluster) -> transport.open(endpoint, request),
                 ClientInternals.shared(endpoints, transport, clock));

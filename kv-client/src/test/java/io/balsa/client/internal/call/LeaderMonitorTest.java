@@ -48,9 +48,8 @@ final class LeaderMonitorTest {
     @BeforeEach
     void knowTheFirstAsLeader() throws Exception {
         first = server(request -> Response.written(57));
-        second = server(request -> request.target().equals("/v1/status")
-                ? status("follower")
-                : Response.redirect(first.url() + request.target()));
+        second = server(
+                request -> request.isStatus() ? status("follower") : Response.redirect(first.url() + request.target()));
         client = BalsaClient.connect(first.url(), second.url());
         opened.add(0, client);
         client.put("k", "v");
@@ -107,7 +106,7 @@ final class LeaderMonitorTest {
         CountDownLatch writeArrived = new CountDownLatch(1);
         CountDownLatch newLeaderFound = new CountDownLatch(1);
         first.script(request -> {
-            if (request.target().equals("/v1/status")) {
+            if (request.isStatus()) {
                 newLeaderFound.await();
                 return status("follower");
             }
@@ -136,7 +135,7 @@ final class LeaderMonitorTest {
     @Test
     void nonIdempotentWriteFailsWithLeaderChangedIfItsServerIsInAnOldTerm() {
         first.script(request -> {
-            if (!request.target().equals("/v1/status")) {
+            if (!request.isStatus()) {
                 resumed.await();
             }
             return Response.json(200, status("follower").body().replace("\"term\":2", "\"term\":1"));
@@ -155,7 +154,7 @@ final class LeaderMonitorTest {
         client.put("k", "v");
         stop();
         Response successor = Response.json(200, status("leader").body().replace("{", "{\"transferTerm\":2,"));
-        second.script(request -> request.target().equals("/v1/status") ? successor : Response.written(58));
+        second.script(request -> request.isStatus() ? successor : Response.written(58));
         var sent = client.putAsync("sent", "v", PATIENT);
         Await.until(
                 () -> first.requests().stream().anyMatch(seen -> seen.target().contains("sent")));
@@ -176,7 +175,7 @@ final class LeaderMonitorTest {
         List<FakeServer> written = new CopyOnWriteArrayList<>();
         for (FakeServer address : List.of(first, second)) {
             address.script(request -> {
-                if (request.target().equals("/v1/status")) {
+                if (request.isStatus()) {
                     questions.release();
                     boolean hasWrite =
                             written.isEmpty() || written.get(written.size() - 1).equals(address);
@@ -237,7 +236,7 @@ final class LeaderMonitorTest {
     void nonIdempotentWriteKeepsWaitingForASlowFollower() throws Exception {
         CompletableFuture<Boolean> slowIsAsked = new CompletableFuture<>();
         FakeServer slow = server(request -> {
-            if (request.target().equals("/v1/status")) {
+            if (request.isStatus()) {
                 return status("follower");
             }
             slowIsAsked.complete(true);
@@ -320,7 +319,7 @@ final class LeaderMonitorTest {
     void aLongLockWaitCausesFewSearchesAndStillLeavesAHungLeader() throws Exception {
         FakeLocks locks = new FakeLocks();
         long holder = locks.enqueue();
-        first.script(request -> request.target().equals("/v1/status") ? status("leader") : locks.respond(request));
+        first.script(request -> request.isStatus() ? status("leader") : locks.respond(request));
         int earlier = first.requests().size();
         CompletableFuture<Held> held = client.lock("job").acquireAsync(Duration.ofMinutes(1));
         Await.until(() -> count(first, earlier, "keepalive") >= 4);
@@ -328,7 +327,7 @@ final class LeaderMonitorTest {
         assertThat(count(first, earlier, "/v1/status")).isLessThan(12);
 
         stop();
-        second.script(request -> request.target().equals("/v1/status") ? status("leader") : locks.respond(request));
+        second.script(request -> request.isStatus() ? status("leader") : locks.respond(request));
         Await.until(() -> count(second, 0, "place=") > 0);
         locks.revoke(holder);
         assertThat(held.get().fence()).isEqualTo(holder + 1);
@@ -351,7 +350,7 @@ final class LeaderMonitorTest {
 
     private void secondLeads() {
         second.script(request -> {
-            if (request.target().equals("/v1/status")) {
+            if (request.isStatus()) {
                 return status("leader");
             }
             return request.method().equals("GET") ? Response.found("k", "v", 58) : Response.written(58);

@@ -195,8 +195,8 @@ final class SlowAttemptTest {
     void leaderIsFoundOverALinkThatIsSlowerThanAQuerysTimeout() {
         try (ScriptedCalls fresh = new ScriptedCalls(true, ScriptedCalls.FIRST, ScriptedCalls.SECOND)) {
             var put = fresh.put("k");
-            List<Sent> queries = fresh.rest();
             fresh.advanceMillis(1_200);
+            List<Sent> queries = fresh.rest();
             queries.forEach(query -> query.respond(Response.status(7, ScriptedCalls.FIRST)));
             assertThat(fresh.rest()).extracting(Sent::id).endsWith("1@7");
             assertThat(put).isNotDone();

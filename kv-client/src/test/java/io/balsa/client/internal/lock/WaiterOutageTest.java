@@ -221,7 +221,6 @@ final class WaiterOutageTest {
         List<Sent> releases = run(20, request -> null);
         assertThat(releases).isNotEmpty().noneMatch(request -> request.target.startsWith("/v1/locks"));
         releases.forEach(request -> request.respond(REVOKED));
-        client.next("/v1/leases/").respond(REVOKED); // The second release has waited for the first.
         client.next("/v1/locks").respond(granted(202, "lease"));
 
         assertThat(run(100, request -> REVOKED)).noneMatch(request -> request.target.startsWith("/v1/locks"));
@@ -353,7 +352,7 @@ final class WaiterOutageTest {
 
     @Test
     void aPromptLockRequestEndsTheLongTimeoutsOfAServerThatWasSlow() throws Exception {
-        client.calls.pacer().responded(leader, Duration.ofSeconds(6).toNanos());
+        client.calls.pacer().responded(Duration.ofSeconds(6).toNanos());
         CompletableFuture<Held> held = queue(LockAcquisition.Progress.IGNORED);
 
         assertThat(run(4_900, request -> request.endpoint.equals(leader) ? null : onceFree(request)))

@@ -2,115 +2,83 @@ package io.balsa.client.internal.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.balsa.client.ManualClock;
+import io.balsa.client.FakeServer.Response;
+import io.balsa.client.ScriptedCalls;
 import io.balsa.client.internal.net.Endpoint;
-import io.balsa.client.internal.net.HttpTransport;
-import io.balsa.client.internal.net.TransportException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The order in which the status poll tries the servers, none of which responds. */
+/** The client learns the leader and the members from announcements, and sends only the probes of new addresses. */
 final class MemberDiscoveryTest {
-    private static final Endpoint LEADER = Endpoint.parse("http://leader");
-    private static final Endpoint ONE = Endpoint.parse("http://one");
-    private static final Endpoint TWO = Endpoint.parse("http://two");
+    private static final Endpoint ONE = Endpoint.parse(ScriptedCalls.FIRST);
+    private static final Endpoint TWO = Endpoint.parse(ScriptedCalls.SECOND);
+    private static final Endpoint THREE = Endpoint.parse(ScriptedCalls.THIRD);
 
-    private final ManualClock clock = new ManualClock();
-    private final Endpoints endpoints = new Endpoints(List.of(LEADER, ONE, TWO), true, true, clock::nanoTime);
-    private final List<Endpoint> polled = new ArrayList<>();
-    private final List<Endpoint> urgent = new ArrayList<>();
+    private final ScriptedCalls client = ScriptedCalls.discovering(ONE.url(), TWO.url());
 
-    private List<Endpoint> poll(boolean isWaitingForLock) {
-        endpoints.setLeader(LEADER);
-        HttpTransport transport = new Unreachable();
-        MemberDiscovery discovery = new MemberDiscovery(
-                endpoints, transport, transport, new RetryPacer(clock), clock, () -> isWaitingForLock);
-        discovery.start();
-        clock.advance(Duration.ofSeconds(1));
-        discovery.refreshIfDue();
-        clock.advance(Duration.ZERO);
-        return polled;
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private void announce(Endpoint source, long term, Endpoint leader, Endpoint... members) {
+        String urls = Arrays.stream(members).map(url -> "\"" + url + "\"").collect(Collectors.joining(","));
+        client.calls.discovery().announced(client.calls.cluster(), source, """
+                {"type":"topology","term":%d,"leaderUrl":"%s","memberUrls":[%s],"clusterId":"ours"}""".formatted(term, leader, urls));
+        client.advanceMillis(1_010);
+    }
+
+    private static Response version(String cluster) {
+        return Response.json(200, "{\"clusterId\":\"" + cluster + "\"}");
     }
 
     @Test
-    void theLeaderComesFirst() {
-        assertThat(poll(false)).startsWith(LEADER).hasSize(3);
-        assertThat(urgent).isEmpty();
+    void aNewLeaderCostsNoRequest() {
+        announce(ONE, 1, ONE, ONE, TWO);
+        assertThat(client.endpoints.leader()).isEqualTo(ONE);
+        announce(ONE, 2, TWO, ONE, TWO);
+        assertThat(client.endpoints.leader()).isEqualTo(TWO);
+        client.advanceMillis(120_000);
+        assertThat(client.rest()).isEmpty();
     }
 
     @Test
-    void aClientThatWaitsForALockAsksTheLeaderOnTheConnectionOfItsRenewals() {
-        assertThat(poll(true)).startsWith(LEADER).hasSize(3);
-        assertThat(urgent).containsExactly(LEADER);
+    void aNewMemberIsUsedOnceItHasNamedTheClusterAndIsDroppedWhenItLeaves() {
+        announce(ONE, 1, ONE, ONE, TWO, THREE);
+        client.next("/version").respond(version("theirs"));
+        assertThat(client.endpoints.all()).doesNotContain(THREE);
+
+        ScriptedCalls.Sent again = client.awaitNext("/version");
+        assertThat(again.endpoint).isEqualTo(THREE);
+        again.respond(version("ours"));
+        assertThat(client.endpoints.all()).contains(THREE);
+
+        announce(ONE, 1, ONE, ONE, TWO);
+        assertThat(client.endpoints.all()).containsExactly(ONE, TWO);
+        assertThat(client.rest()).isEmpty();
     }
 
     @Test
-    void aBackoffDelaysThePollUntilItEndsButNotForever() {
-        HttpTransport transport = new Unreachable();
-        RetryPacer pacer = new RetryPacer(clock);
-        MemberDiscovery discovery = new MemberDiscovery(endpoints, transport, transport, pacer, clock, () -> false);
-        discovery.start();
-        pacer.new Job().retry(Duration.ofDays(1), () -> {});
-        IntConsumer pass = seconds -> IntStream.range(0, seconds).forEach(second -> {
-            clock.advance(Duration.ofSeconds(1));
-            discovery.refreshIfDue();
-            clock.advance(Duration.ZERO);
-        });
-
-        pass.accept(45);
-        assertThat(polled).hasSize(2 * 3);
-
-        pacer.succeeded();
-        pass.accept(1);
-        assertThat(polled).hasSize(3 * 3);
+    void anUnreachableMemberIsProbedLessAndLess() {
+        announce(ONE, 1, ONE, ONE, TWO, THREE);
+        int probes = 0;
+        for (int second = 0; second < 300; second++) {
+            announce(ONE, 1, ONE, ONE, TWO, THREE);
+            for (ScriptedCalls.Sent probe : client.rest()) {
+                probe.respond(Response.drop());
+                probes++;
+            }
+        }
+        assertThat(probes).isBetween(8, 12);
     }
 
-    private final class Unreachable implements HttpTransport, HttpTransport.Exchange {
-        @Override
-        public Exchange open(Endpoint endpoint, Request request) {
-            polled.add(endpoint);
-            return this;
-        }
-
-        @Override
-        public Exchange openUrgent(Endpoint endpoint, Request request) {
-            urgent.add(endpoint);
-            return open(endpoint, request);
-        }
-
-        @Override
-        public Stream stream(Endpoint endpoint, Request request) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletableFuture<Reply> reply() {
-            return CompletableFuture.failedFuture(new TransportException("refused", false, null));
-        }
-
-        @Override
-        public boolean maybeSent() {
-            return false;
-        }
-
-        @Override
-        public boolean abortUnsent(String why) {
-            return false;
-        }
-
-        @Override
-        public void start() {}
-
-        @Override
-        public void abort() {}
-
-        @Override
-        public void close() {}
+    @Test
+    void aServerThatHasMissedAnElectionChangesNothing() {
+        announce(TWO, 5, TWO, ONE, TWO);
+        announce(ONE, 4, ONE, ONE, THREE);
+        assertThat(client.endpoints.leader()).isEqualTo(TWO);
+        assertThat(client.rest()).isEmpty();
     }
 }

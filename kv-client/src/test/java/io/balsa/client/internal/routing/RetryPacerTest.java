@@ -3,7 +3,6 @@ package io.balsa.client.internal.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.ManualClock;
-import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,30 +141,5 @@ final class RetryPacerTest {
         assertThat(ranAtNanos).containsExactly(Duration.ofMillis(20_005).toNanos());
         assertThat(attempts(cancelled)).isZero();
         assertThat(probe.pauseMillis()).allMatch(millis -> millis <= 3_505);
-    }
-
-    @Test
-    void aTimeoutGrowsWithItsServersResponseTimeAndTheAgeOfTheRenewalOrBackoff() {
-        Endpoint slow = Endpoint.parse("http://slow:1");
-        assertThat(timeoutMillis(slow, 0, 5_000)).isEqualTo(750);
-        assertThat(timeoutMillis(slow, 0, 1_200)).isEqualTo(300);
-        assertThat(timeoutMillis(slow, 750, 5_000)).isEqualTo(1_500);
-        assertThat(timeoutMillis(slow, 4_000, 5_000)).isEqualTo(2_500);
-
-        pacer.responded(slow, Duration.ofSeconds(2).toNanos());
-        assertThat(timeoutMillis(slow, 0, 5_000)).isEqualTo(2_500);
-        assertThat(timeoutMillis(Endpoint.parse("http://other:1"), 0, 5_000)).isEqualTo(750);
-
-        pacer.responded(slow, Duration.ofMillis(10).toNanos());
-        assertThat(timeoutMillis(slow, 0, 5_000)).isEqualTo(750);
-
-        new Work().failed();
-        advanceMillis(1_000);
-        assertThat(timeoutMillis(slow, 0, 5_000)).isEqualTo(2_000);
-    }
-
-    private long timeoutMillis(Endpoint server, long elapsedMillis, long deadlineMillis) {
-        return pacer.timeoutNanos(server, pacer.ageNanos(elapsedMillis * 1_000_000), deadlineMillis * 1_000_000)
-                / 1_000_000;
     }
 }

@@ -1,0 +1,184 @@
+package io.balsa.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.balsa.client.FakeServer.Response;
+import io.balsa.client.ScriptedCalls.Sent;
+import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.routing.RetryPacer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Where background work goes, and what late responses make it send. A renewal is late after 3 s of its 6 s. */
+final class HomeServerTest {
+    private static final Response RENEWED = Response.json(200, "{\"lease\":1,\"ttlMillis\":15000}");
+    private static final String RENEWAL = "/v1/leases/1/keepalive";
+
+    private final ScriptedCalls client = threeServers();
+    private final Endpoint home = Objects.requireNonNull(client.endpoints.chooseHome(Set.of()));
+    private final List<Endpoint> others = client.endpoints.all().stream()
+            .filter(server -> !server.equals(home))
+            .toList();
+
+    private static ScriptedCalls threeServers() {
+        ScriptedCalls client = new ScriptedCalls(false, ScriptedCalls.FIRST, ScriptedCalls.SECOND, ScriptedCalls.THIRD);
+        client.calls.cluster().features().recordMembers(Set.copyOf(client.endpoints.all()));
+        return client;
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    private CompletableFuture<?> renew() {
+        return client.parts
+                .leases()
+                .renew(
+                        1,
+                        client.calls.cluster(),
+                        Duration.ofSeconds(6),
+                        client.parts.leases().newJob());
+    }
+
+    private Sent renewal() {
+        var _ = renew();
+        return client.next(RENEWAL);
+    }
+
+    @Test
+    void renewalsStayAtHomeWhileWritesFollowTheLeader() {
+        for (Endpoint leader : others) {
+            Sent renewal = renewal();
+            assertThat(renewal.endpoint).isEqualTo(home);
+            renewal.respond(RENEWED.with("Raft-Leader-Url", leader.url()));
+
+            var _ = client.put("k");
+            Sent put = client.next("/v1/kv/k");
+            assertThat(put.endpoint).isEqualTo(leader);
+            put.respond(Response.written(2));
+        }
+        assertThat(client.rest()).isEmpty();
+    }
+
+    @Test
+    void aLateRenewalStartsNoSearchAndKeepsItsHomeIfThatRespondsFirst() {
+        var renewed = renew();
+        Sent first = client.next(RENEWAL);
+        client.advanceMillis(2_990);
+        assertThat(client.rest()).isEmpty();
+        client.advanceMillis(20);
+        assertThat(client.next(RENEWAL).endpoint).isNotEqualTo(home);
+
+        first.respond(RENEWED);
+        assertThat(renewed).isCompleted();
+        assertThat(renewal().endpoint).isEqualTo(home);
+    }
+
+    @Test
+    void theServerThatRespondsFirstBecomesTheHome() {
+        var _ = renewal();
+        Sent second = client.awaitNext(RENEWAL);
+        second.respond(RENEWED);
+        client.advanceMillis(60_000);
+        assertThat(renewal().endpoint).isEqualTo(second.endpoint).isNotEqualTo(home);
+    }
+
+    private void renewPatiently() {
+        RetryPacer.Job job = client.parts.leases().newJob();
+        job.mayWait = true;
+        var _ = client.parts.leases().renew(1, client.calls.cluster(), Duration.ofSeconds(10), job);
+        client.next(RENEWAL);
+    }
+
+    @Test
+    void aWaiterIsPatientWhileAllServersAreLate() {
+        renewPatiently();
+        client.advanceMillis(5_900);
+        assertThat(client.rest()).isEmpty();
+        client.advanceMillis(1_000);
+        assertThat(client.next(RENEWAL).endpoint).isNotEqualTo(home);
+    }
+
+    @Test
+    void aWaiterLeavesItsHomeOnceAnotherServerHasOvertakenIt() {
+        renewPatiently();
+        client.advanceMillis(1_000);
+        client.endpoints.recordResponseTime(others.getFirst(), 1_000_000);
+        client.advanceMillis(750);
+        assertThat(client.next(RENEWAL).endpoint).isNotEqualTo(home);
+    }
+
+    @Test
+    void aHomeWithoutAQuorumIsLeftAtOnce() {
+        renewal().respond(Response.problem(503, "no_leader", "not_applied", true));
+        Sent next = client.next(RENEWAL);
+        next.respond(RENEWED);
+        assertThat(renewal().endpoint).isEqualTo(next.endpoint).isNotEqualTo(home);
+    }
+
+    @Test
+    void aBusyHomeIsNotLeft() {
+        renewal().respond(Response.problem(429, "busy", "not_applied", true).with("Retry-After", "1"));
+        assertThat(client.awaitNext(RENEWAL).endpoint).isEqualTo(home);
+    }
+
+    @Test
+    void theClientsOfAFailedHomeSpreadOverTheOthers() {
+        Set<Endpoint> chosen = new HashSet<>();
+        for (int i = 0; i < 40; i++) {
+            try (ScriptedCalls other = threeServers()) {
+                other.endpoints.settleAt(home);
+                chosen.add(other.endpoints.chooseHome(Set.of(home)));
+            }
+        }
+        assertThat(chosen).containsExactlyInAnyOrderElementsOf(others);
+    }
+
+    @Test
+    void aServerThatIsKnownToBeSlowGetsNoSecondAttempts() {
+        int requests = 0;
+        for (int i = 0; i < 20; i++) {
+            Sent renewal = renewal();
+            client.advanceMillis(3_500);
+            renewal.respond(RENEWED);
+            requests += 1 + client.rest().size();
+        }
+        assertThat(requests).isEqualTo(21);
+    }
+
+    @Test
+    void serversThatShowLifeGetOneSecondAttemptAndNoThird() {
+        var _ = renew();
+        for (int millis = 0; millis < 5_900; millis += 100) {
+            client.endpoints.all().forEach(client.endpoints::recordResponse);
+            client.advanceMillis(100);
+        }
+        assertThat(client.rest()).hasSize(2).noneMatch(sent -> sent.reply().isDone());
+    }
+
+    @Test
+    void aSecondAttemptAtASilentServerIsReplaced() {
+        var _ = renew();
+        client.advanceMillis(5_900);
+        assertThat(client.rest()).extracting(sent -> sent.endpoint).containsAll(client.endpoints.all());
+    }
+
+    @Test
+    void aLateRenewalWaitsWhileTheBudgetIsSpent() {
+        while (client.endpoints.budget().take()) {
+            client.advanceMillis(110);
+        }
+        var _ = renewal();
+        client.advanceMillis(2_600);
+        assertThat(client.endpoints.budget().take()).isTrue();
+        client.advanceMillis(2_400);
+        assertThat(client.rest()).isEmpty();
+    }
+}
