@@ -6,7 +6,6 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientObserver;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.Registration;
-import io.balsa.identity.Servers;
 import io.balsa.testkit.LocalNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,7 +110,7 @@ final class SlowClusterTest {
             AtomicInteger transfers = new AtomicInteger();
             Load load = measure(world, () -> {
                 LocalNode next = clusters.home.get(transfers.incrementAndGet() % 3);
-                Servers.send(next, "POST /v1/cluster/leader?forward", "{\"target\":\"" + next.id + "\"}");
+                var _ = operator.transferLeadership(next.id);
             });
 
             assertThat(load).as("a renewal every 3.75 s").isIn(new Load(7, 0), new Load(8, 0), new Load(9, 0));
