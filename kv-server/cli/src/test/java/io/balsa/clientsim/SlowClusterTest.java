@@ -6,10 +6,12 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientObserver;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.Registration;
+import io.balsa.client.Watched;
 import io.balsa.testkit.LocalNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -18,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The load of one instance, with a registration, a candidacy and a cache, on real servers and in simulated time. */
-@Tag("extended")
+/** The load of one instance, with a registration, a candidacy and a watch, on real servers. */
+@Tag("slow")
 final class SlowClusterTest {
     private static Clusters clusters;
 
@@ -61,10 +63,20 @@ final class SlowClusterTest {
                 client,
                 client.register(world.prefix + "a", "address"),
                 client.elect(world.prefix + "job", "a", _ -> {}));
-        var _ = client.cached(world.prefix + "config/");
-        assertThat(world.time.runUntil(instance.registration::isConfirmed)).isTrue();
-        world.time.run(10_000);
+        var _ = client.watch(Watched.prefix(world.prefix + "config/").initial(), _ -> {});
+        run(world, 3_000);
+        assertThat(instance.registration.isConfirmed()).isTrue();
         return instance;
+    }
+
+    /** Advances no faster than real time, in which the servers send their heartbeats. */
+    private static void run(World world, long millis) {
+        long beginNanos = System.nanoTime();
+        long beginMillis = world.time.millis();
+        while (world.time.millis() - beginMillis < millis) {
+            world.time.tick();
+            LockSupport.parkNanos(beginNanos + (world.time.millis() - beginMillis) * 1_000_000 - System.nanoTime());
+        }
     }
 
     /** Lets 30 seconds pass, with an action every three. */
@@ -73,7 +85,7 @@ final class SlowClusterTest {
         connections.set(0);
         for (int i = 0; i < 10; i++) {
             action.run();
-            world.time.run(3_000);
+            run(world, 3_000);
         }
         return new Load(world.network.requests.get(), connections.get());
     }
@@ -87,14 +99,16 @@ final class SlowClusterTest {
             Runnable put = () -> {
                 var _ = instance.client.putAsync(world.prefix + "heartbeat", "x");
             };
-            var _ = measure(world, put);
-            Load healthy = measure(world, put);
+            put.run();
+            run(world, 1_000);
 
             world.network.latencyMillis = millis;
             Load slow = measure(world, put);
             world.network.latencyMillis = 0;
 
-            assertThat(slow.requests).isLessThanOrEqualTo(healthy.requests * 5 / 4);
+            assertThat(slow.requests)
+                    .as("ten puts and eight renewals, and a quarter more")
+                    .isBetween(17, 22);
             assertThat(slow.connections).isLessThanOrEqualTo(3);
             assertThat(instance.registration.isConfirmed()).isTrue();
         }
