@@ -90,19 +90,29 @@ final class HomeServerTest {
         assertThat(renewal().endpoint).isEqualTo(second.endpoint).isNotEqualTo(home);
     }
 
-    private void renewPatiently() {
+    private RetryPacer.Job renewPatiently() {
         RetryPacer.Job job = client.parts.leases().newJob();
         job.mayWait = true;
         var _ = client.parts.leases().renew(1, client.calls.cluster(), Duration.ofSeconds(10), job);
         client.next(RENEWAL);
+        return job;
     }
 
     @Test
     void aWaiterIsPatientWhileAllServersAreLate() {
         renewPatiently();
-        client.advanceMillis(5_900);
+        client.advanceMillis(4_700);
         assertThat(client.rest()).isEmpty();
-        client.advanceMillis(1_000);
+        client.advanceMillis(600);
+        assertThat(client.next(RENEWAL).endpoint).isNotEqualTo(home);
+        client.advanceMillis(3_500);
+        assertThat(client.rest()).as("an attempt in an outage").hasSize(1);
+    }
+
+    @Test
+    void aWaiterThatGetsItsLockIsNoLongerPatient() {
+        renewPatiently().mayWait = false;
+        client.advanceMillis(760);
         assertThat(client.next(RENEWAL).endpoint).isNotEqualTo(home);
     }
 

@@ -163,6 +163,7 @@ final class BalsaInstance extends Instance {
             isFirst |= watch.holder == entry.id;
             if (isFirst && !entry.hasEnded && entry.leftNanos() > 0) {
                 entry.isHeld = true;
+                entry.job.mayWait = false;
                 leads = true;
             }
         }

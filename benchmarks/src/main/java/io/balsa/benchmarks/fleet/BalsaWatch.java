@@ -101,7 +101,10 @@ final class BalsaWatch {
         router.endpoints.recordResponse(server);
         String text = partialLine + reply.body(); // An event may be split between two reads.
         partialLine = text.substring(text.lastIndexOf('\n') + 1);
-        if (text.contains("\"no-leader\"")) {
+        if (!hasEvent && heardAtNanos - connectedAtNanos > 2 * SILENCE_NANOS_MAX) {
+            System.err.println("a watch of " + selector + " at " + server + " has only heartbeats");
+            connection.close();
+        } else if (text.contains("\"no-leader\"")) {
             connection.close();
         } else if (!hasEvent && text.contains("\"progress\"")) {
             hasEvent = true;

@@ -134,7 +134,8 @@ final class Router implements Scheduler {
                 pause(Duration.ZERO);
                 return;
             }
-            Attempt attempt = new Attempt(server, take(server), System.nanoTime());
+            Attempt attempt =
+                    new Attempt(server, call.isRenewal() ? take(server) : pools.take(server), System.nanoTime());
             current = attempt;
             open.add(attempt);
             armTimeout(attempt);
@@ -144,13 +145,14 @@ final class Router implements Scheduler {
         private void armTimeout(Attempt attempt) {
             long deadline = call.deadline().toNanos();
             long left = leftNanos();
-            long nanos = call.job().mayWait
-                    ? isPatient() ? OVERTAKEN_NANOS : left
-                    : call.isRenewal()
-                            ? Math.min(Math.max(left / 2, deadline / 3), RENEWAL_TIMEOUT_NANOS_MAX)
-                            : deadline / 2;
+            long nanos = call.isRenewal()
+                    ? Math.min(Math.max(left / 2, deadline / 3), RENEWAL_TIMEOUT_NANOS_MAX)
+                    : deadline / 2;
             cancelStep = arm(
-                    Duration.ofNanos(Math.max(nanos, endpoints.responseNanos(attempt.server) * 3 / 2)),
+                    Duration.ofNanos(
+                            isPatient()
+                                    ? OVERTAKEN_NANOS
+                                    : Math.max(nanos, endpoints.responseNanos(attempt.server) * 3 / 2)),
                     () -> late(attempt));
         }
 
@@ -159,7 +161,7 @@ final class Router implements Scheduler {
         }
 
         private boolean isPatient() {
-            return call.job().mayWait && leftNanos() > call.deadline().toNanos() * 2 / 5;
+            return call.job().mayWait && leftNanos() > call.deadline().toNanos() / 2 + OVERTAKEN_NANOS / 3;
         }
 
         private boolean isSilent(Attempt attempt) {
@@ -168,7 +170,8 @@ final class Router implements Scheduler {
 
         private void late(Attempt attempt) {
             boolean isFirst = open.size() == 1;
-            if ((isPatient() && !endpoints.hasAnsweredAfter(attempt.sentAtNanos + OVERTAKEN_NANOS))
+            if (System.nanoTime() - attempt.sentAtNanos < endpoints.responseNanos(attempt.server) * 3 / 2
+                    || (isPatient() && !endpoints.hasAnsweredAfter(attempt.sentAtNanos + OVERTAKEN_NANOS))
                     || (endpoints.isUsable(attempt.server)
                             && !((isFirst || isSilent(attempt))
                                     && endpoints.budget().take()))) {

@@ -13,11 +13,7 @@ enum AttemptPolicy {
     LONG_POLL,
     /** Like {@link #ORDINARY}, up to a limit, because the lease is lost unless another server responds in time. */
     RENEWAL,
-    /**
-     * The renewal of a waiter or a registration, which is not lost by waiting. Most instances of a fleet have only those. It
-     * leaves the probing to their streams, and for most of its deadline is late only once a later request has had a response.
-     */
-    PATIENT_RENEWAL,
+
     /**
      * A renewal that is late much sooner. A single address may be a balancer, where only several short attempts get past a
      * server that hangs. And a long poll has only the renewals to show that its server hangs.
@@ -38,16 +34,10 @@ enum AttemptPolicy {
             case ORDINARY, LONG_POLL -> leftNanos / 2;
             case BACKGROUND -> deadlineNanos / 2;
             case RENEWAL -> Math.min(Math.max(leftNanos / 2, deadlineNanos / 3), RENEWAL_NANOS_MAX);
-            case PATIENT_RENEWAL ->
-                isPatient(deadlineNanos, leftNanos) ? Math.min(deadlineNanos / 10, PROBING_NANOS_MAX) : leftNanos;
+
             case PROBING_RENEWAL -> Math.min(leftNanos / 4, PROBING_NANOS_MAX);
         };
         return Math.max(nanos, responseNanos * 3 / 2);
-    }
-
-    /** Returns whether a call with this much time left still waits for an attempt that nothing has overtaken. */
-    boolean isPatient(long deadlineNanos, long leftNanos) {
-        return this == PATIENT_RENEWAL && leftNanos > deadlineNanos * 2 / 5;
     }
 
     /** Returns whether an attempt that is late gets more time if a retry would only compete with it. */

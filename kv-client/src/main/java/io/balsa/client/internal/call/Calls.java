@@ -307,9 +307,8 @@ public final class Calls {
                     ? invocation(call, AttemptPolicy.ORDINARY, targets, sender, observed)
                     : invocation(call, AttemptPolicy.BACKGROUND, targets, renewals.forBackground(), observed);
         }
-        AttemptPolicy policy = !targets.hasSeveral() || !lockPolls.isEmpty()
-                ? AttemptPolicy.PROBING_RENEWAL
-                : call.job() != null && call.job().mayWait ? AttemptPolicy.PATIENT_RENEWAL : AttemptPolicy.RENEWAL;
+        AttemptPolicy policy =
+                targets.hasSeveral() && lockPolls.isEmpty() ? AttemptPolicy.RENEWAL : AttemptPolicy.PROBING_RENEWAL;
         return invocation(call, policy, targets, renewals.forOneCall(), observed);
     }
 

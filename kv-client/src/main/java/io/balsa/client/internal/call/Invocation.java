@@ -499,8 +499,10 @@ public final class Invocation<T> {
         long nanosMin = Math.max(ATTEMPT_MIN_NANOS, roundTripNanos * 5 / 4);
         roundTripNanos = 0;
         long nanos = Math.max(
-                policy.timeoutNanos(
-                        call.options().deadline().toNanos(), left, endpoints.responseNanos(attempt.endpoint())),
+                isPatient()
+                        ? Math.min(call.options().deadline().toNanos() / 10, OVERTAKEN_NANOS)
+                        : policy.timeoutNanos(
+                                call.options().deadline().toNanos(), left, endpoints.responseNanos(attempt.endpoint())),
                 nanosMin);
         if (fate.isRepeatable() && nanos < left) {
             cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);
@@ -560,8 +562,8 @@ public final class Invocation<T> {
      */
     private synchronized boolean mayRetryLate(OpenAttempt late) {
         Endpoint server = late.endpoint();
-        if (policy.isPatient(call.options().deadline().toNanos(), timeLeft().toNanos())
-                && !endpoints.hasAnsweredAfter(late.sentAtNanos + OVERTAKEN_NANOS)) {
+        boolean isAsSlowAsBefore = shared.timer.nanoTime() - late.sentAtNanos < endpoints.responseNanos(server) * 3 / 2;
+        if (isAsSlowAsBefore || (isPatient() && !endpoints.hasAnsweredAfter(late.sentAtNanos + OVERTAKEN_NANOS))) {
             return false;
         }
         if (!isCurrent(late)
@@ -572,6 +574,18 @@ public final class Invocation<T> {
         boolean isOnlySlow =
                 !isSilent(late) && endpoints.hasSeveral() && !cluster.features().mayBeProxy(server);
         return (overdue.isEmpty() || !isOnlySlow) && endpoints.budget().take();
+    }
+
+    /**
+     * Returns whether this is the renewal of a waiter or a registration, in the first half of its time. It loses nothing by
+     * waiting, so it leaves the probing to the streams, and is late only once a later request has had a response.
+     */
+    private boolean isPatient() {
+        RetryPacer.Job job = call.job();
+        return policy == AttemptPolicy.RENEWAL
+                && job != null
+                && job.mayWait
+                && timeLeft().toNanos() > call.options().deadline().toNanos() / 2 + ATTEMPT_MIN_NANOS;
     }
 
     /** Returns whether the attempt's server has sent nothing in the second half of the time so far. */

@@ -100,7 +100,7 @@ final class LeaderMonitor {
     }
 
     private void searchForLeader(Endpoint unresponsive, long sinceNanos) {
-        if (searchingFor.contains(unresponsive) || !endpoints.budget().take() || !searchingFor.add(unresponsive)) {
+        if (searchingFor.contains(unresponsive) || !endpoints.budget().takeSpare() || !searchingFor.add(unresponsive)) {
             return;
         }
         try {

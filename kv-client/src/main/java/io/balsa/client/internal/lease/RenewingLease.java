@@ -182,6 +182,7 @@ public final class RenewingLease extends Supervisor.Task implements Lease {
         if (state == State.RESUMABLE) {
             state = State.ACTING;
             resumer = null;
+            job.mayWait = false;
         }
     }
 

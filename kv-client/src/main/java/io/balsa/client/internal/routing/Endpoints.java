@@ -214,7 +214,7 @@ public final class Endpoints {
 
     /** Like {@link #leaderReportedBy}, for news that no call needs yet. It therefore causes no probe of an unusable leader. */
     public synchronized void leaderAnnouncedBy(Endpoint source, String leaderUrl) {
-        Endpoint named = advertise(leaderUrl);
+        Endpoint named = leader != null && leader.url().equals(leaderUrl) ? leader : Endpoint.ofLocation(leaderUrl);
         if (named != null && isUsable(named)) {
             leaderReportedBy(source, named);
         } else if (leader != null && isBehind(leader) && wasLeader(leader)) {
@@ -316,7 +316,12 @@ public final class Endpoints {
     void forwardedBy(Endpoint follower, String leaderUrl) {
         Endpoint named;
         synchronized (this) {
-            named = advertise(leaderUrl);
+            if (!leaderUrl.equals(advertisedUrl)) {
+                Endpoint parsed = Endpoint.ofLocation(leaderUrl);
+                advertisedUrl = leaderUrl;
+                advertised = parsed != null && mayUse(parsed) ? parsed : null;
+            }
+            named = advertised;
             if (named != null && isUsable(named)) {
                 leaderReportedBy(follower, named);
                 return;
@@ -326,16 +331,6 @@ public final class Endpoints {
         if (named != null) {
             verifier.accept(named);
         }
-    }
-
-    /** Remembers the leader's URL, and returns its endpoint if the client may use that. */
-    private synchronized @Nullable Endpoint advertise(String leaderUrl) {
-        if (!leaderUrl.equals(advertisedUrl)) {
-            Endpoint parsed = Endpoint.ofLocation(leaderUrl);
-            advertisedUrl = leaderUrl;
-            advertised = parsed != null && mayUse(parsed) ? parsed : null;
-        }
-        return advertised;
     }
 
     /** Sets the listener for the leader and the members in a status. */

@@ -34,13 +34,22 @@ public final class RetryBudget {
     }
 
     /** Returns whether a further request may be sent now, and counts it if so. */
-    public synchronized boolean take() {
+    public boolean take() {
+        return takeUpTo(REQUESTS_MAX);
+    }
+
+    /** Like {@link #take}, for a caller that asks so often that it would leave nothing for the others. */
+    public boolean takeSpare() {
+        return takeUpTo(REQUESTS_MAX - 2);
+    }
+
+    private synchronized boolean takeUpTo(int requests) {
         long now = nanoTime.getAsLong();
         if (now - groupEndNanos < 0) {
             return true;
         }
         long spentNanos = Math.max(0, fullAtNanos - now) + REQUEST_NANOS;
-        if (spentNanos > REQUESTS_MAX * REQUEST_NANOS) {
+        if (spentNanos > requests * REQUEST_NANOS) {
             return false;
         }
         fullAtNanos = now + spentNanos;

@@ -40,6 +40,14 @@ final class RetryBudgetTest {
     }
 
     @Test
+    void aFrequentCallerLeavesTwoRequests() {
+        while (budget.takeSpare()) {
+            clock.advance(Duration.ofMillis(110));
+        }
+        assertThat(allowedIn(1, 0, Duration.ZERO)).isEqualTo(2);
+    }
+
+    @Test
     void callsThatAreLateTogetherCountOnce() {
         for (int i = 0; i < 1_000; i++) {
             assertThat(budget.take()).isTrue();
