@@ -1,5 +1,6 @@
 package io.balsa.recipes;
 
+import java.util.logging.Level;
 import static io.balsa.recipes.RecipeServer.LONG;
 import static io.balsa.recipes.RecipeServer.eventually;
 import static io.balsa.recipes.RecipeServer.inThread;
@@ -271,6 +272,8 @@ final class SharedWaitsTest {
         Set<Thread> threads = ConcurrentHashMap.newKeySet();
         Semaphore mayReturn = new Semaphore(0);
         Logger log = Logger.getLogger(LeaseLoss.class.getName());
+        Level before = log.getLevel();
+        log.setLevel(Level.WARNING); // A command that has run in this JVM may have turned the log off.
         log.setFilter(line -> !lines.add(line.getMessage()));
         List<Held> all =
                 times(100, i -> client.lock("l" + i).ttl(Duration.ofSeconds(12)).acquire(LONG));
@@ -294,6 +297,7 @@ final class SharedWaitsTest {
         } finally {
             mayReturn.release(all.size());
             log.setFilter(null);
+            log.setLevel(before);
         }
     }
 }

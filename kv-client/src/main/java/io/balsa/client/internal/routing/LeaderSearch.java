@@ -260,7 +260,7 @@ public final class LeaderSearch {
             boolean waits = afterTerm >= 0;
             long sentAtNanos = timer.nanoTime();
             long nanos = waits
-                    ? RETRY.toNanos()
+                    ? WAIT.plus(RETRY).toNanos()
                     : Math.max(hasWaited ? REACH_NANOS : SILENT_NANOS, 2 * endpoints.responseNanos(server));
             responses.putIfAbsent(server, NO_RESPONSE);
             pending.add(server);

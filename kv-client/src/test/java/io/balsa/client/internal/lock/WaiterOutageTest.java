@@ -48,6 +48,7 @@ final class WaiterOutageTest {
     @BeforeEach
     void knowTheLeader() {
         client.endpoints.setLeader(leader);
+        client.endpoints.settleAt(leader);
     }
 
     @AfterEach
@@ -348,6 +349,18 @@ final class WaiterOutageTest {
         assertThat(sent).anyMatch(request -> isPoll(request) && !request.endpoint.equals(leader));
         assertThat(sent).allMatch(request -> isPoll(request) || isRenewal(request));
         assertThat(held.get().fence()).isEqualTo(7);
+    }
+
+    @Test
+    void aLongPollAtTheLeaderMovesOnceToTheServerOfItsRenewals() {
+        Endpoint home = Endpoint.parse(ScriptedCalls.SECOND);
+        client.endpoints.settleAt(home);
+        var _ = queue(LockAcquisition.Progress.IGNORED);
+
+        assertThat(run(15_000, this::whileHeldByAnother))
+                .filteredOn(WaiterOutageTest::isPoll)
+                .extracting(poll -> poll.endpoint)
+                .containsExactly(leader, home);
     }
 
     @Test
