@@ -1,6 +1,5 @@
 package io.balsa.recipes;
 
-import java.util.logging.Level;
 import static io.balsa.recipes.RecipeServer.LONG;
 import static io.balsa.recipes.RecipeServer.eventually;
 import static io.balsa.recipes.RecipeServer.inThread;
@@ -26,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

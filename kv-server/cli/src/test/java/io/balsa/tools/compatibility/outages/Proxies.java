@@ -51,13 +51,20 @@ final class Proxies implements AutoCloseable {
             throws IOException, InterruptedException {
         requests.merge(request.method() + " " + request.path().replaceFirst("^(/v1/[^/]+).*", "$1"), 1L, Long::sum);
         awaitLink(server, client);
-        try (HttpProxy.Response response = client.send(server.http().getPort(), request)) {
+        try (HttpProxy.Response response = client.send(server.http().getPort(), withoutTopologyEvents(request))) {
             if (servers.has(Fault.SLOW, server)) {
                 TimeUnit.MILLISECONDS.sleep(LATE_MILLIS);
             }
             awaitLink(server, client);
             client.relay(withOwnAddresses(response), () -> awaitLink(server, client));
         }
+    }
+
+    /** The addresses in a stream cannot be replaced, because it is relayed in its chunks. */
+    private static HttpProxy.Request withoutTopologyEvents(HttpProxy.Request request) {
+        List<String> headers = new ArrayList<>(request.headers());
+        headers.removeIf(line -> request.path().equals("/v1/watch") && line.startsWith("Raft-Topology:"));
+        return new HttpProxy.Request(request.method(), request.target(), headers, request.body());
     }
 
     private void awaitLink(ServerProcess server, HttpProxy.Link client) throws InterruptedException {
