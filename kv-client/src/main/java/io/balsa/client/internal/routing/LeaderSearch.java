@@ -313,14 +313,14 @@ public final class LeaderSearch {
                 hasLeader = status.leader() != null;
                 hasWaited = waitedNanos >= WAIT.toNanos() / 2;
             }
-            Endpoint named = report.leader();
-            boolean isOther = named != null && !silent.contains(named) && !pending.contains(named);
-            if (isOther
+            Endpoint reported = report.leader();
+            Endpoint named = silent.contains(reported) || pending.contains(reported) ? null : reported;
+            if (named != null
                     && !responses.containsKey(named)
                     && !endpoints.all().contains(named)
                     && endpoints.isWorthTrying(named)) {
                 verify(named, report.clusterId());
-            } else if (isOther
+            } else if (named != null
                     && (isNews || !responses.containsKey(named))
                     && endpoints.all().contains(named)
                     && !endpoints.hasJustFailed(named)) {
