@@ -7,6 +7,7 @@ import io.balsa.client.Await;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
+import io.balsa.client.ClientInternals;
 import io.balsa.client.FakeLocks;
 import io.balsa.client.FakeServer;
 import io.balsa.client.FakeServer.Response;
@@ -14,6 +15,7 @@ import io.balsa.client.Held;
 import io.balsa.client.ManualClock;
 import io.balsa.client.PutResult;
 import io.balsa.client.UnknownOutcomeException;
+import io.balsa.client.internal.net.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,9 +122,7 @@ final class LeaderMonitorTest {
         Duration gracePeriod = Duration.ofSeconds(2);
         Await.until(() -> clock.delays().contains(gracePeriod));
         newLeaderFound.countDown();
-        Duration probeTimeout = Duration.ofSeconds(1);
-        Await.until(() -> !clock.delays().contains(probeTimeout));
-        client.status(second.url()); // Returns after the I/O thread has handled the probe's response.
+        Await.until(() -> ClientInternals.calls(client).endpoints().termAt(Endpoint.parse(first.url())) == 2);
         clock.advance(gracePeriod);
         assertThat(write).isNotDone();
         resumed.countDown();
