@@ -1403,6 +1403,18 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
+     * Returns the partitions that a group of workers shares. This method sends no request.
+     *
+     * @param group the group's name, of up to 200 bytes and without a slash
+     * @param count the number of partitions, which must be the same for all workers
+     * @return the partitions
+     * @throws IllegalArgumentException if the name is invalid, or the number is not between 1 and 16,384
+     */
+    public Partitions partitions(String group, int count) {
+        return new Partitions(parts, group, count);
+    }
+
+    /**
      * Reads the cluster's members, leader and health.
      *
      * @param options overrides of the client's defaults for this call

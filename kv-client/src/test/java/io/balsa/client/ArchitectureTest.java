@@ -25,6 +25,7 @@ final class ArchitectureTest {
     private static final List<Set<String>> LAYERS = List.of(
             Set.of("internal"),
             Set.of(API),
+            Set.of("partition"),
             Set.of("recipe"),
             Set.of("assembly"),
             Set.of("lock", "cache"),

@@ -8,6 +8,7 @@ import io.balsa.client.internal.protocol.Lifetime;
 import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.routing.Cluster;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a client requests when it acquires a lock.
@@ -16,25 +17,31 @@ import java.time.Duration;
  * @param value what other clients see while the lock is held
  * @param isShared whether an acquisition may also succeed once all earlier entries have the same value. Its entry then
  *     does not hold the lock, and fences nothing
+ * @param watchedPrefix a prefix of the name whose locks the client follows anyway, or null
  */
-public record LockSpec(String name, Duration ttl, String value, boolean isShared) {
+public record LockSpec(
+        String name,
+        Duration ttl,
+        String value,
+        boolean isShared,
+        @Nullable String watchedPrefix) {
     /** Creates a request with the default TTL and no value. */
     public LockSpec(String name) {
-        this(name, Leases.DEFAULT_TTL, "", false);
+        this(name, Leases.DEFAULT_TTL, "", false, null);
     }
 
     /** Throws IllegalArgumentException if the TTL is out of range. */
     public LockSpec withTtl(Duration newTtl) {
         var _ = Lifetime.text(newTtl);
-        return new LockSpec(name, newTtl, value, isShared);
+        return new LockSpec(name, newTtl, value, isShared, watchedPrefix);
     }
 
     public LockSpec withValue(String newValue) {
-        return new LockSpec(name, ttl, newValue, isShared);
+        return new LockSpec(name, ttl, newValue, isShared, watchedPrefix);
     }
 
     public LockSpec shared() {
-        return new LockSpec(name, ttl, value, true);
+        return new LockSpec(name, ttl, value, true, watchedPrefix);
     }
 
     /** Builds the request for this lock. If it {@code queues}, a lock that is held yields a queue entry. */

@@ -100,8 +100,9 @@ public final class Locks {
     /** Creates the wait of a queue entry. A candidate waits for long, so a handoff would only cost it a connection. */
     SharedWait newWait(LockSpec lock, long entry, Waiter waiter) {
         Semaphore handoffs = waiter.kind() == Waiter.Kind.BACKGROUND ? null : lockHandoffs;
+        long fence = lock.isShared() ? 0 : entry;
         return new SharedWait(
-                waiter, handoffs, () -> watches.ofLock(lock.name(), lock.isShared() ? 0 : entry, waiter::wake));
+                waiter, handoffs, () -> watches.ofLock(lock.name(), lock.watchedPrefix(), fence, waiter::wake));
     }
 
     /**
@@ -111,7 +112,9 @@ public final class Locks {
      */
     public PrefixWait prefixWait(String prefix, Lease entry, Waiter waiter, boolean isHandoff) {
         Supplier<SharedWait> wait = () -> new SharedWait(
-                waiter, isHandoff ? prefixHandoffs : null, () -> watches.ofPrefix(Key.of(prefix), waiter::wake));
+                waiter,
+                isHandoff ? prefixHandoffs : null,
+                () -> watches.ofPrefix(Key.of(prefix), waiter::wake).start());
         return new PrefixWait(calls, waiter, prefix, entry, wait);
     }
 

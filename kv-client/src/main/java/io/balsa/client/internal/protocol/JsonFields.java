@@ -43,7 +43,11 @@ public final class JsonFields {
     }
 
     public static JsonFields of(HttpTransport.Reply reply) throws IOException {
-        return Responses.parse(reply.body(), json -> new JsonFields(json, reply.body(), 0));
+        return of(reply.body());
+    }
+
+    public static JsonFields of(byte[] body) throws IOException {
+        return Responses.parse(body, json -> new JsonFields(json, body, 0));
     }
 
     public boolean has(String name) {
@@ -104,6 +108,11 @@ public final class JsonFields {
     public <T> List<T> objects(String name, Decoder<T> item) throws IOException {
         Value array = values.get(name);
         return array == null ? List.of() : array(name, json -> item.decode(new JsonFields(json, body, array.offset())));
+    }
+
+    /** Parses an array of integers. Returns an empty list if the field is absent. */
+    public List<Integer> integers(String name) throws IOException {
+        return array(name, JsonParser::getIntValue);
     }
 
     /** Parses an array. Returns an empty list if the field is absent. */

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.recipe;
 
 import io.balsa.client.BalsaException;
+import io.balsa.client.FenceLostException;
 import io.balsa.client.Held;
 import io.balsa.client.Leadership;
 import io.balsa.client.internal.assembly.ClientParts;
@@ -27,14 +28,15 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes part in an application's election, which has nothing to do with Raft's: it acquires the lock, runs the leader's
- * task, releases the lock, and starts again. That loop has a virtual thread, and each term a platform thread. It implements
- * {@code LeaderElection}. Thread-safe.
+ * task, releases the lock, and starts again. That loop has a virtual thread, and each term another thread. It implements
+ * {@code LeaderElection}, and the election of each partition. Thread-safe.
  */
 public final class Campaign {
     private static final Logger LOG = Logger.getLogger(LoggerNames.ELECTION);
@@ -51,7 +53,8 @@ public final class Campaign {
     private final Lifecycle lifecycle;
     private final RetryErrors errors;
     private final @Nullable HealthMonitor monitor;
-    private final BackgroundLog log = new BackgroundLog();
+    private final ThreadFactory termThreads;
+    private final BackgroundLog log;
     /** Blocks the loop between two acquisitions, and is closed when the loop has ended. */
     private final Waiter waiter;
 
@@ -71,7 +74,35 @@ public final class Campaign {
     /** The lock while {@link #thread} runs {@link Leadership#lead} and may be interrupted, otherwise null. */
     private @Nullable HeldLock held;
 
+    /**
+     * What the elections of one worker's partitions share, so that a fault of all is logged once.
+     *
+     * @param threads creates the thread of each term
+     */
+    public record Context(ThreadFactory threads, RetryErrors errors, BackgroundLog log) {
+        static Context of(ClientParts parts, LockSpec lock) {
+            Leases leases = parts.leases();
+            BackgroundLog log = new BackgroundLog();
+            String prefix = lock + ": cannot join the election; retrying: ";
+            RetryErrors errors = new RetryErrors(
+                    leases::nowNanos,
+                    parts.outageWarnings(),
+                    text -> leases.runCallback(() -> log.write(LOG, Level.WARNING, prefix + text, null)));
+            return new Context(leases.namedThreads("leader", lock.name()), errors, log);
+        }
+    }
+
+    /** Starts a candidate whose terms run on platform threads. */
     public Campaign(ClientParts parts, LockSpec lock, HealthMonitor.@Nullable Settings check, Leadership work) {
+        this(parts, lock, check, work, Context.of(parts, lock));
+    }
+
+    public Campaign(
+            ClientParts parts,
+            LockSpec lock,
+            HealthMonitor.@Nullable Settings check,
+            Leadership work,
+            Context context) {
         this.leases = parts.leases();
         this.work = Objects.requireNonNull(work, "work is null");
         this.lifecycle = leases.lifecycle();
@@ -82,11 +113,9 @@ public final class Campaign {
         this.locks = parts.locks();
         this.watches = parts.sharedWatches();
         this.lock = lock;
-        this.errors = new RetryErrors(
-                leases::nowNanos,
-                parts.outageWarnings(),
-                text -> leases.runCallback(
-                        () -> log(Level.WARNING, "cannot join the election; retrying: " + text, null)));
+        this.termThreads = context.threads();
+        this.errors = context.errors();
+        this.log = context.log();
         this.isHealthy = check == null;
         this.monitor = check == null
                 ? null
@@ -129,7 +158,7 @@ public final class Campaign {
     /** Returns the lock, or null if the candidate has withdrawn or was rejected. */
     private @Nullable HeldLock awaitLock() {
         try (Waiter turn = newWaiter();
-                var _ = watches.expectLock(lock.name());
+                var _ = lock.watchedPrefix() == null ? watches.expectLock(lock.name()) : null;
                 LockAcquisition acquisition = locks.acquisition(lock, turn, errors)) {
             latest = acquisition;
             setCandidacy(acquisition);
@@ -164,7 +193,7 @@ public final class Campaign {
     /** Runs the task on a new thread, and waits for its end, because only then may the lock be released. */
     @SuppressWarnings("ThreadJoinLoop") // The loop ends with the thread.
     private void runTerm(HeldLock won) {
-        Thread term = leases.namedThreads("leader", lock.name()).newThread(() -> {
+        Thread term = termThreads.newThread(() -> {
             try {
                 lead(won);
             } catch (RuntimeException | Error internal) {
@@ -295,6 +324,7 @@ public final class Campaign {
         boolean isWrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
         Throwable cause = isWrapped ? Objects.requireNonNullElse(failure.getCause(), failure) : failure;
         return FailureCodes.code(cause).equals("interrupted")
+                || cause instanceof FenceLostException
                 || (lifecycle.isClosed() && FailureCodes.isCausedByClose(cause));
     }
 
@@ -326,23 +356,33 @@ public final class Campaign {
         return held;
     }
 
+    /** Leaves the election without waiting. It interrupts the task, unless that is the caller. */
+    public synchronized void withdraw() {
+        waiter.cancel();
+        withdrawUnlessItMayLead();
+        if (held != null) {
+            held.beginResigning();
+            if (thread != null && thread != Thread.currentThread()) {
+                thread.interrupt();
+            }
+        }
+    }
+
+    /** Returns a future that completes when the election is left, and the last task has ended. */
+    public CompletableFuture<?> done() {
+        return waiter.done();
+    }
+
     /** Leaves the election, and waits for the task and the release, unless the task itself calls this method. */
     public void close() {
         stopCheck();
         Thread term;
         synchronized (this) {
-            waiter.cancel();
-            withdrawUnlessItMayLead();
+            withdraw();
             term = thread;
-            if (held != null) {
-                held.beginResigning();
-            }
-            if (Thread.currentThread() == term) {
-                return;
-            }
-            if (held != null && term != null) {
-                term.interrupt();
-            }
+        }
+        if (Thread.currentThread() == term) {
+            return;
         }
         try {
             if (term != null) {

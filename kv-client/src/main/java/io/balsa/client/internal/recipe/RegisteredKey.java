@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ public final class RegisteredKey {
     private final Leases leases;
     private final Key key;
     private final Duration ttl;
+    private final LongFunction<BalsaException> conflict;
     private final BackgroundLog log = new BackgroundLog();
     private final RetryErrors errors;
     private final Waiter waiter;
@@ -87,6 +89,15 @@ public final class RegisteredKey {
     private TimeLimit nextProbe;
 
     public RegisteredKey(ClientParts parts, Key key, byte[] value, Duration ttl) {
+        this(parts, key, value, ttl, revision -> {
+            String message = describe(key) + ": another writer has set the key at revision " + revision;
+            return new PreconditionFailedException(message, revision);
+        });
+    }
+
+    /** {@code conflict} creates the error for a key that another writer has set at a revision. */
+    public RegisteredKey(
+            ClientParts parts, Key key, byte[] value, Duration ttl, LongFunction<BalsaException> conflict) {
         var _ = Lifetime.text(ttl);
         this.leases = parts.leases();
         if (leases.lifecycle().isClosed()) {
@@ -96,6 +107,7 @@ public final class RegisteredKey {
         this.key = key;
         this.value = ByteBuffer.wrap(value);
         this.ttl = ttl;
+        this.conflict = conflict;
         this.errors = new RetryErrors(leases::nowNanos, parts.outageWarnings(), this::warn);
         this.pause = leases.limit(Duration.ZERO);
         this.nextProbe = pause;
@@ -170,8 +182,7 @@ public final class RegisteredKey {
         } else if (state.lease != own.id() || !Objects.equals(state.value, written)) {
             if (state.value != null || watch.isFailing()) { // Otherwise the watch is about to show the entry.
                 mayTakeOver &= state.value == null;
-                String message = this + ": another writer has set the key at revision " + state.modRevision;
-                errors.retrying(new PreconditionFailedException(message, state.modRevision));
+                errors.retrying(conflict.apply(state.modRevision));
             }
         }
     }
@@ -297,6 +308,10 @@ public final class RegisteredKey {
 
     @Override
     public String toString() {
+        return describe(key);
+    }
+
+    private static String describe(Key key) {
         return "registration " + OneLine.of(key.toString());
     }
 }

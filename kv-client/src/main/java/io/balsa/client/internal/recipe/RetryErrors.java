@@ -35,7 +35,7 @@ public final class RetryErrors implements LockAcquisition.Progress {
         clear();
     }
 
-    synchronized void clear() {
+    public synchronized void clear() {
         if (last != null && FailureCodes.isTransient(last)) {
             outage.outageEnded();
         }

@@ -63,9 +63,13 @@ public final class DaemonThreads implements ThreadFactory {
 
     /** Starts a virtual thread, which inherits the current thread's {@link InheritableThreadLocal}s. */
     public void startVirtual(Runnable task) {
+        newVirtualThread(task).start();
+    }
+
+    public Thread newVirtualThread(Runnable task) {
         Thread thread = Thread.ofVirtual().name(name).unstarted(task);
         thread.setContextClassLoader(loader);
-        thread.start();
+        return thread;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.balsa.client.internal.watch;
 
 import io.balsa.client.Change;
 import io.balsa.client.Changes;
+import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Watch;
@@ -12,6 +13,7 @@ import io.balsa.client.internal.support.TimeLimit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One watch of {@link SharedWatches}, whose lock guards it. Its topics never change. */
@@ -111,6 +113,7 @@ final class SharedStream implements WatchListener {
                 boolean isWanted = false;
                 for (Subscription.Topic topic : topics) {
                     if (topic.selector.covers(selector) && equals(topic.stream)) {
+                        topic.entries.compute(change.key(), (_, _) -> entry);
                         topic.see(cluster, changes.revision(), entry);
                         topic.wake(entry == null ? 0 : entry.lease());
                         isWanted |= !topic.subscriptions.isEmpty();
@@ -136,12 +139,24 @@ final class SharedStream implements WatchListener {
         synchronized (owner) {
             for (Subscription.Topic topic : topics) {
                 if (listed != null && equals(topic.stream)) {
+                    topic.entries = covered(topic.selector, listed);
                     topic.see(cluster, revision, listed.get(topic.selector));
                 }
             }
             listed = null;
             becomeLive();
         }
+    }
+
+    private static Map<Key, KeyValue> covered(
+            WatchRequest.Selector selector, Map<WatchRequest.Selector, @Nullable KeyValue> listing) {
+        Map<Key, KeyValue> entries = new ConcurrentHashMap<>();
+        listing.forEach((name, entry) -> {
+            if (entry != null && selector.covers(name)) {
+                entries.put(entry.key(), entry);
+            }
+        });
+        return entries;
     }
 
     private void becomeLive() {

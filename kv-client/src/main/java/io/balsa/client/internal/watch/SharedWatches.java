@@ -72,24 +72,35 @@ public final class SharedWatches extends Supervisor.Task {
      * @param listener runs when something may have changed, and must only wake a thread
      */
     public synchronized Subscription ofKey(Key key, Runnable listener) {
-        return subscribe(new WatchRequest.Selector("key", key), --lastId, listener);
+        return subscribe(new WatchRequest.Selector("key", key), --lastId, null, listener);
     }
 
-    /** Follows the keys with a prefix. */
+    /** Follows the keys with a prefix, at the latest after {@link Subscription#start}. */
     public synchronized Subscription ofPrefix(Key prefix, Runnable listener) {
-        return subscribe(new WatchRequest.Selector("prefix", prefix), --lastId, listener)
-                .start();
+        return subscribe(new WatchRequest.Selector("prefix", prefix), --lastId, null, listener);
     }
 
-    /** Follows a lock. The listener learns only of the holder {@code fence}, or of all if that is 0. */
-    public synchronized Subscription ofLock(String name, long fence, Runnable listener) {
-        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), fence == 0 ? --lastId : fence, listener)
-                .start();
+    /**
+     * Follows a lock. The listener learns only of the holder {@code fence}, or of all if that is 0.
+     *
+     * @param prefix null, or the prefix of an {@link #expectLocks} that covers the lock
+     */
+    public synchronized Subscription ofLock(String name, @Nullable String prefix, long fence, Runnable listener) {
+        long id = fence == 0 ? --lastId : fence;
+        Subscription subscription = prefix == null
+                ? subscribe(new WatchRequest.Selector("lock", Key.of(name)), id, null, listener)
+                : subscribe(new WatchRequest.Selector("lockPrefix", Key.of(prefix)), id, Key.of(name), listener);
+        return subscription.start();
     }
 
     /** Adds a lock to any stream that opens meanwhile, so that a wait for it will need no other. */
     public synchronized Subscription expectLock(String name) {
-        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), --lastId, () -> {});
+        return subscribe(new WatchRequest.Selector("lock", Key.of(name)), --lastId, null, () -> {});
+    }
+
+    /** Like {@link #expectLock}, for all locks with a prefix. They are one topic, however many are waited for. */
+    public synchronized Subscription expectLocks(String prefix) {
+        return subscribe(new WatchRequest.Selector("lockPrefix", Key.of(prefix)), --lastId, null, () -> {});
     }
 
     /** Notes that a request which was sent at that time has just succeeded. */
@@ -106,9 +117,9 @@ public final class SharedWatches extends Supervisor.Task {
         return !streams.isEmpty();
     }
 
-    private Subscription subscribe(WatchRequest.Selector selector, long id, Runnable listener) {
+    private Subscription subscribe(WatchRequest.Selector selector, long id, @Nullable Key lock, Runnable listener) {
         Subscription.Topic topic = topics.computeIfAbsent(selector, Subscription.Topic::new);
-        Subscription subscription = new Subscription(this, topic, id, listener);
+        Subscription subscription = new Subscription(this, topic, id, lock, listener);
         if (topic.stream == null && !pending.contains(topic)) {
             expected.add(topic);
         }

@@ -1,10 +1,15 @@
 package io.balsa.client.internal.watch;
 
+import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
+import io.balsa.client.Listing;
 import io.balsa.client.internal.routing.Cluster;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One user's interest in a key, a prefix or a lock, which {@link SharedWatches} follows for it. Thread-safe. */
@@ -25,6 +30,9 @@ public final class Subscription implements AutoCloseable {
         final NavigableMap<Long, Subscription> subscriptions = new TreeMap<>();
         /** Null until a stream has been opened for the topic. */
         volatile @Nullable SharedStream stream;
+
+        /** The keys or locks that the selector covers, as of {@link #seen}. */
+        volatile Map<Key, KeyValue> entries = new ConcurrentHashMap<>();
 
         private volatile @Nullable Seen seen;
 
@@ -49,13 +57,17 @@ public final class Subscription implements AutoCloseable {
     /** The fencing token that is waited for, or a negative number if every change is of interest. */
     final long id;
 
+    /** The one lock that is of interest, if the topic is a prefix of locks. */
+    private final @Nullable Key lock;
+
     private final Runnable listener;
     private final SharedWatches owner;
 
-    Subscription(SharedWatches owner, Topic topic, long id, Runnable listener) {
+    Subscription(SharedWatches owner, Topic topic, long id, @Nullable Key lock, Runnable listener) {
         this.owner = owner;
         this.topic = topic;
         this.id = id;
+        this.lock = lock;
         this.listener = listener;
     }
 
@@ -72,7 +84,18 @@ public final class Subscription implements AutoCloseable {
     /** Returns the latest state, or null if the current cluster has not shown one yet. */
     public @Nullable Sighting last() {
         Topic.Seen seen = topic.seen;
-        return seen == null || seen.cluster.isReplaced() ? null : seen.sighting;
+        if (seen == null || seen.cluster.isReplaced()) {
+            return null;
+        }
+        return lock == null ? seen.sighting : new Sighting(seen.sighting.revision, topic.entries.get(lock));
+    }
+
+    /** Returns all keys of a prefix at one revision, in no order, or null if the current cluster has not shown them yet. */
+    public @Nullable Listing listing() {
+        synchronized (owner) {
+            Sighting last = last();
+            return last == null ? null : new Listing(last.revision, List.copyOf(topic.entries.values()).stream());
+        }
     }
 
     /** Returns whether the watch fails although the servers respond, so that its user must ask them instead. */

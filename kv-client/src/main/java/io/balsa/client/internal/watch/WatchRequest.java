@@ -22,7 +22,7 @@ public record WatchRequest(List<Selector> selectors, boolean isInitial, long fir
     record Selector(String name, @Nullable Key key) {
         /** Returns whether this selects the key or lock of {@code other}. */
         boolean covers(Selector other) {
-            if (!name.equals("prefix") || !other.name.equals("key") || other.key == null) {
+            if (!name.equals(other.name.equals("key") ? "prefix" : "lockPrefix") || other.key == null) {
                 return equals(other);
             }
             byte[] prefix = key == null ? new byte[0] : key.bytes();
