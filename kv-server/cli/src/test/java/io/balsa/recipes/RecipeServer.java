@@ -109,19 +109,24 @@ final class RecipeServer implements AutoCloseable {
         return sum("balsa_raft_commit_index");
     }
 
-    private long sum(String... gauges) throws IOException {
-        URLConnection request = URI.create(url + "/metrics").toURL().openConnection();
+    /** Returns the body of an operator's request. */
+    String get(String target) throws IOException {
+        URLConnection request = URI.create(url + target).toURL().openConnection();
         request.setRequestProperty("Authorization", "Bearer " + operatorToken);
         try (InputStream in = request.getInputStream()) {
-            List<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> Stream.of(gauges).anyMatch(gauge -> line.startsWith(gauge + " ")))
-                    .toList();
-            assertThat(lines).hasSameSizeAs(gauges);
-            return (long) lines.stream()
-                    .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
-                    .sum();
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    private long sum(String... gauges) throws IOException {
+        List<String> lines = get("/metrics")
+                .lines()
+                .filter(line -> Stream.of(gauges).anyMatch(gauge -> line.startsWith(gauge + " ")))
+                .toList();
+        assertThat(lines).hasSameSizeAs(gauges);
+        return (long) lines.stream()
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                .sum();
     }
 
     @Override
