@@ -165,6 +165,31 @@ final class SharedWaitsTest {
     }
 
     @Test
+    void aWaiterRejoinsIfItsStreamBeginsWithAFreeLock() {
+        CompletableFuture<Boolean> freed = new CompletableFuture<>();
+        handler = (request, link) -> {
+            if (isStream(request.target())) {
+                freed.join();
+            }
+            forward(request, link);
+        };
+        List<Held> held = times(5, i -> peer.lock("l" + i).acquire(LONG));
+        List<CompletableFuture<Held>> waits =
+                times(5, i -> client.lock("l" + i).ttl(Duration.ofSeconds(6)).acquireAsync(LONG));
+        eventually(() -> streams() > 0 && !times(5, i -> queue("l" + i).size()).contains(0));
+        int streamed = IntStream.range(0, 5)
+                .filter(i -> targets.stream().anyMatch(target -> target.contains("lock=l" + i)))
+                .findFirst()
+                .orElseThrow();
+
+        peer.endLease(queue("l" + streamed).getFirst().lease());
+        peer.endLease(held.get(streamed).fence());
+        freed.complete(true);
+
+        assertThat(waits.get(streamed)).succeedsWithin(LONG);
+    }
+
+    @Test
     void shortWaitsShareAStream() {
         peer.lock("one").acquire(LONG);
 

@@ -165,12 +165,17 @@ public final class LockAcquisition implements AutoCloseable {
     }
 
     private static long holder(SharedWait shared) {
-        return shared.last() instanceof Subscription.Sighting(long _, KeyValue holder) ? holder.lease() : 0;
+        return lastHolder(shared) instanceof KeyValue holder ? holder.lease() : 0;
+    }
+
+    /** Returns null if the stream has shown nothing yet, or a free lock. */
+    private static @Nullable KeyValue lastHolder(SharedWait shared) {
+        return shared.last() instanceof Subscription.Sighting seen ? seen.entry() : null;
     }
 
     private boolean mayShare(SharedWait shared) {
         return lock.isShared()
-                && shared.last() instanceof Subscription.Sighting(long _, KeyValue holder)
+                && lastHolder(shared) instanceof KeyValue holder
                 && holder.lease() > blocker
                 && holder.valueText().equals(lock.value());
     }
