@@ -263,8 +263,8 @@ public final class Invocation<T> {
         return isPaced() || policy == AttemptPolicy.LONG_POLL;
     }
 
-    /** The server that a call waits for. */
-    record Waiting(Endpoint on, long sinceNanos) {}
+    /** The server that a call waits for. {@code isSecond} if an earlier attempt is still open. */
+    record Waiting(Endpoint on, long sinceNanos, boolean isSecond) {}
 
     /**
      * Returns the server that this call is waiting for, or null if no attempt is in flight. Also returns null for calls
@@ -274,7 +274,7 @@ public final class Invocation<T> {
     synchronized @Nullable Waiting waiting(Endpoints among) {
         boolean mayFailOver = endpoints == among && !operation.isTransfer();
         return phase == Phase.AWAITING_RESPONSE && current != null && mayFailOver
-                ? new Waiting(current.endpoint(), current.sentAtNanos)
+                ? new Waiting(current.endpoint(), current.sentAtNanos, !overdue.isEmpty())
                 : null;
     }
 

@@ -81,7 +81,8 @@ final class LeaderMonitor {
         long now = timer.nanoTime();
         for (Invocation<?> call : inFlight) {
             Invocation.Waiting waiting = call.isBackground() ? null : call.waiting(endpoints);
-            if (waiting != null) {
+            // While the search for a first attempt lasts, another for the second would only add to an overload.
+            if (waiting != null && (!waiting.isSecond() || searchingFor.isEmpty())) {
                 waitingSince.merge(waiting.on(), waiting.sinceNanos(), LeaderMonitor::earlier);
             }
         }
