@@ -70,6 +70,8 @@ final class Network implements AutoCloseable {
     final Route route;
     final AtomicInteger requests = new AtomicInteger();
     final Set<LocalNode> hung = ConcurrentHashMap.newKeySet();
+    /** The tokens of the clients whose requests and streams are withheld. */
+    final Set<String> paused = ConcurrentHashMap.newKeySet();
     /** Hits a third of the requests. */
     volatile Fault fault = Fault.NONE;
 
@@ -146,7 +148,11 @@ final class Network implements AutoCloseable {
                 .endpoints(urls)
                 .writeSessions(hasSessions)
                 .connectTimeout(Duration.ofSeconds(1))
-                .token("balsa_" + String.valueOf(number).repeat(43));
+                .token(token(number));
+    }
+
+    static String token(int client) {
+        return "balsa_" + String.valueOf(client).repeat(43);
     }
 
     /** Resolves the name like the JVM, which caches each spelling. */
@@ -258,10 +264,11 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** Waits for the given time, and then for as long as the server hangs. */
+    /** Waits for the given time, and then for as long as the server hangs or the client is paused. */
     private void withhold(HttpProxy.Request request, HttpProxy.Link client, LocalNode server, long millis)
             throws InterruptedException {
-        for (long pause = millis; pause > 0 || hung.contains(server); pause = 0) {
+        String token = request.header("Authorization").replace("Bearer ", "");
+        for (long pause = millis; pause > 0 || hung.contains(server) || paused.contains(token); pause = 0) {
             if (!isStream(request)) {
                 withheld.add(client);
             }

@@ -7,10 +7,16 @@ enum Property {
     /** A client leaves its cluster only for a restored one, and never returns. */
     STAYS_IN_ITS_CLUSTER,
     ONE_OPERATION_ONE_CLUSTER,
-    /** No lock, election or semaphore has too many holders, and no party passes a barrier alone. */
+    /** No lock, election, partition or semaphore has too many holders, and no party passes a barrier alone. */
     EXCLUSION,
     /** A leader that was asked to step down releases its lock after its next renewal. */
     LEADER_STEPS_DOWN,
+    /** The shares of a group's workers differ by at most one, and include every partition. */
+    EVEN_SHARES,
+    /** A join moves only the partitions that the worker gets, and a departure only those that it had. */
+    STICKY_SHARES,
+    /** A task saves its progress, is interrupted only after its grace period, and delays no other partition. */
+    GRACEFUL_HANDOVER,
     SHORT_OUTAGE_LOSES_NO_LOCK,
     /** No registration is deleted, and no waiter loses its queue entry, in an outage that the servers' leases survive. */
     OUTAGE_LOSES_NO_ENTRY,

@@ -78,6 +78,12 @@ final class Scenario {
         if (!world.hasFailed()) {
             FailedAcquisition.run(world, clusters.leaseTime, events.server());
         }
+        // With a stale address, a new client would start in another cluster.
+        if (!world.hasFailed() && !world.network.hasStaleName()) {
+            try (BalsaClient operator = Clusters.operator(events.server())) {
+                new WorkerEvents(world, operator, forHindrance).run();
+            }
+        }
     }
 
     private void openClients() {
@@ -88,6 +94,7 @@ final class Scenario {
                 .forEach(workloads::add);
         workloads.add(new PlannedMove(world, events::hasRestored));
         workloads.add(instances);
+        workloads.add(new PartitionWorkload(world));
         world.log(world.network.route
                 + (world.network.hasSessions ? " with write sessions and " : " with ")
                 + workloads.stream()
@@ -114,7 +121,9 @@ final class Scenario {
         for (Workload workload : workloads) {
             for (BalsaClient client : world.clients) {
                 // A separate seed keeps the events of recorded seeds.
-                boolean isSeparate = workload instanceof PlannedMove || workload instanceof InstanceWorkload;
+                boolean isSeparate = workload instanceof PlannedMove
+                        || workload instanceof InstanceWorkload
+                        || workload instanceof PartitionWorkload;
                 Random choices = new Random(isSeparate ? world.prefix.hashCode() : random.nextLong());
                 started.add(world.start(() -> application.run(workload, client, choices)));
             }
