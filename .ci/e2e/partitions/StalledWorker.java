@@ -8,7 +8,7 @@ public final class StalledWorker {
     public static void main(String[] arguments) throws InterruptedException {
         CompletableFuture<Void> finish = new CompletableFuture<>();
         BalsaClient client = BalsaClient.connect(System.getenv("BALSA_ENDPOINTS").split(","));
-        new Worker(client, arguments[0], (partition, _) -> {
+        Worker.start(client, arguments[0], (partition, _) -> {
             if (finish.isDone()) {
                 Thread.sleep(200);
             } else {
