@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Runs an in-process cluster for a JUnit test class. Test methods and constructors receive it as a {@link TestCluster}
  * parameter. The cluster starts on first use and stops after the last test. After each test, all servers are running
- * and connected again; stored keys are kept.
+ * again, and they and the clients are connected; stored keys are kept.
  *
  * <p>The annotation also works on a superclass, on an interface and on another annotation. {@code @Nested} classes share
  * the cluster of their enclosing class, unless they have the annotation themselves.

@@ -61,6 +61,9 @@ public final class TestCluster implements AutoCloseable {
     /** The running servers by ID. */
     private final Map<String, BalsaNode> running = new ConcurrentHashMap<>();
 
+    /** The clients from {@link #newClient}. */
+    private final Map<BalsaClient, ClientLink> clientLinks = new ConcurrentHashMap<>();
+
     /** The cluster's own client, which tests cannot close. */
     private final BalsaClient monitor;
 
@@ -229,6 +232,74 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
+     * Creates a client for {@link #disconnect} and {@link #endLeases}. It has the same deadline as {@link #client}.
+     *
+     * @return the client, which is closed with the cluster unless the test closes it earlier
+     * @throws UncheckedIOException if the sockets cannot be created
+     */
+    public synchronized BalsaClient newClient() {
+        try {
+            ClientLink link = new ClientLink(httpPorts.values());
+            // With discovery, the client would find the servers' own addresses and bypass the proxies.
+            BalsaClient created = BalsaClient.builder()
+                    .endpoints(link.urls())
+                    .discovery(false)
+                    .deadline(waitMax)
+                    .observer(link)
+                    .build();
+            clientLinks.put(created, link);
+            return created;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /**
+     * Partitions one client from all servers, until {@link #reconnect} or {@link #heal} is called. Its traffic is blocked,
+     * but its connections stay open. Its leases expire after their TTL, unless {@link #endLeases} revokes them sooner.
+     *
+     * @param target a client from {@link #newClient}
+     * @throws IllegalArgumentException if the client is not from that method
+     */
+    public void disconnect(BalsaClient target) {
+        linkOf(target).cut();
+    }
+
+    /**
+     * Ends the partition of a client. The requests that it has sent meanwhile now reach the servers.
+     *
+     * @param target a client from {@link #newClient}
+     * @throws IllegalArgumentException if the client is not from that method
+     */
+    public void reconnect(BalsaClient target) {
+        linkOf(target).heal();
+    }
+
+    /**
+     * Revokes all leases that one client has received, as if they had expired during a long pause. These include the leases
+     * of its locks, leaderships, queue entries, permits and registrations. When this method returns, the servers reject
+     * their fencing tokens.
+     *
+     * <p>The client notices the loss at its next renewal or fenced write. Its elections and registrations then resume with
+     * new leases. To delay that, {@linkplain #disconnect disconnect} it first.
+     *
+     * @param target a client from {@link #newClient}, which may be disconnected or closed
+     * @throws IllegalArgumentException if the client is not from that method
+     * @throws BalsaException if the cluster is unavailable
+     */
+    public void endLeases(BalsaClient target) {
+        linkOf(target).endLeases(client());
+    }
+
+    private ClientLink linkOf(BalsaClient target) {
+        ClientLink link = clientLinks.get(Objects.requireNonNull(target, "target is null"));
+        if (link == null) {
+            throw new IllegalArgumentException("a fault of one client needs a client from this cluster's newClient()");
+        }
+        return link;
+    }
+
+    /**
      * Waits until a server reports that it is the leader.
      *
      * @return the leader's ID
@@ -378,12 +449,13 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Removes all partitions, resumes or restarts all stopped servers, and waits for a leader.
+     * Removes all partitions, also of clients, resumes or restarts all stopped servers, and waits for a leader.
      *
      * @throws IllegalStateException if there is no leader within 30 seconds, or ten election timeouts if that is longer
      */
     public synchronized void heal() {
         links.values().forEach(TcpProxy::heal);
+        clientLinks.values().forEach(ClientLink::heal);
         nodes().forEach(this::resume);
         // Start the servers concurrently, because a new cluster forms only when all of them have connected.
         CompletableFuture.allOf(nodes().stream()
@@ -413,6 +485,11 @@ public final class TestCluster implements AutoCloseable {
         if (client != null) {
             client.close();
         }
+        clientLinks.forEach((created, link) -> {
+            link.heal(); // A closing client waits for its pending revocations.
+            created.close();
+            link.close();
+        });
         running.values().parallelStream().forEach(NodeTesting::kill);
         running.clear();
         links.values().forEach(TcpProxy::close);

@@ -8,6 +8,7 @@ import io.balsa.client.internal.net.ConnectionListener;
 import io.balsa.client.internal.net.Endpoint;
 import io.balsa.client.internal.protocol.Operation;
 import io.balsa.client.internal.support.BackgroundLog;
+import io.balsa.client.internal.support.LeaseObserver;
 import io.balsa.client.internal.support.OneLine;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +67,14 @@ public final class Observers implements ConnectionListener {
 
     public void lost(LeaseLoss loss) {
         dispatch(all, observer -> observer.lost(loss));
+    }
+
+    public void leaseStarted(long id) {
+        for (ClientObserver observer : all) {
+            if (observer instanceof LeaseObserver ofLeases) {
+                ofLeases.leaseStarted(id);
+            }
+        }
     }
 
     <O> void dispatch(List<O> observers, Consumer<O> event) {

@@ -162,6 +162,7 @@ public final class Leases implements AutoCloseable {
 
     public RenewingLease startRenewing(RenewingLease lease) {
         try {
+            observers.leaseStarted(lease.id());
             supervisor.add(lease);
             renewing.add(lease);
             lease.scheduleRenewal();
