@@ -29,13 +29,16 @@ import io.balsa.client.internal.watch.WatchRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -438,6 +441,53 @@ public final class BalsaClient implements AutoCloseable {
      */
     public PutResult update(Key key, String value, CallOption... options) {
         return calls.await(putCall("update", key, utf8(value), Precondition.PRESENT, options));
+    }
+
+    /**
+     * Replaces a key's value with a function of it, atomically. The call reads the key, applies the function, and writes
+     * the result if the key is still unchanged. Otherwise it pauses for up to 100 ms, and starts again.
+     *
+     * <pre>{@code
+     * client.update("members", old -> old.map(list -> list + ",ada").orElse("ada"));
+     * }</pre>
+     *
+     * <ul>
+     *   <li>The function runs on the calling thread, possibly several times, so it should have no side effects. At most one
+     *       of its results is written. It must not return null. To write nothing, throw an exception, which reaches the caller.
+     *   <li>The deadline applies to the whole call. If other writers win until then, the code is {@code deadline}. Reads are
+     *       always linearizable.
+     *   <li>Unlike {@code put}, the call keeps the key's lease or TTL, unless an option sets another. A key that it creates
+     *       without such an option is permanent. With {@link CallOption#keepLease}, it creates no key, and throws a
+     *       {@link PreconditionFailedException} instead.
+     *   <li>A {@linkplain CallOption#fence(Held) fencing token} guards the write.
+     * </ul>
+     *
+     * @param key the key
+     * @param function computes the new value from the current one, which is empty if the key does not exist
+     * @param options overrides of the client's defaults for this call
+     * @return the written value and its metadata
+     * @throws IllegalArgumentException if an option is an {@linkplain CallOption#idempotencyKey idempotency key}
+     * @throws UndecodableException if the current value is not UTF-8; use {@link #typed} for other values
+     * @throws NotAppliedException if no write was applied
+     * @throws UnknownOutcomeException if the function's last result may have been written
+     */
+    public KeyValue update(String key, Function<Optional<String>, String> function, CallOption... options) {
+        return update(Key.of(key), function, options);
+    }
+
+    /**
+     * Replaces a key's value with a function of it, atomically.
+     *
+     * @param key the key
+     * @param function computes the new value from the current one, which is empty if the key does not exist
+     * @param options overrides of the client's defaults for this call
+     * @return the written value and its metadata
+     * @throws NotAppliedException if no write was applied
+     * @throws UnknownOutcomeException if the function's last result may have been written
+     * @see #update(String, Function, CallOption...)
+     */
+    public KeyValue update(Key key, Function<Optional<String>, String> function, CallOption... options) {
+        return typed(Codec.text()).update(key, function, options).raw();
     }
 
     /**
@@ -1250,6 +1300,37 @@ public final class BalsaClient implements AutoCloseable {
     }
 
     /**
+     * Returns several locks that are acquired together, without acquiring them.
+     *
+     * @param names the lock names, in any order; duplicates are ignored
+     * @return the locks
+     * @throws IllegalArgumentException if there is no name
+     */
+    public MultiLock multiLock(String... names) {
+        return multiLock(Arrays.asList(Objects.requireNonNull(names, "names is null")));
+    }
+
+    /**
+     * Returns several locks that are acquired together, without acquiring them.
+     *
+     * @param names the lock names, in any order; duplicates are ignored
+     * @return the locks
+     * @throws IllegalArgumentException if there is no name
+     */
+    public MultiLock multiLock(Collection<String> names) {
+        if (Objects.requireNonNull(names, "names is null").isEmpty()) {
+            throw new IllegalArgumentException("at least one lock name is required");
+        }
+        return new MultiLock(
+                parts,
+                names.stream()
+                        .distinct()
+                        .map(this::lock)
+                        .sorted(Comparator.comparing(DistributedLock::name))
+                        .toList());
+    }
+
+    /**
      * Lists the locks that are currently held. Each page of 1,000 is a separate call with its own deadline, so a longer
      * list is not a snapshot. It includes every lock that stays held meanwhile.
      *
@@ -1411,7 +1492,7 @@ public final class BalsaClient implements AutoCloseable {
      * @throws IllegalArgumentException if the name is invalid, or the number is not between 1 and 16,384
      */
     public Partitions partitions(String group, int count) {
-        return new Partitions(parts, group, count);
+        return new Partitions(parts, Objects.requireNonNull(group, "group is null"), count);
     }
 
     /**

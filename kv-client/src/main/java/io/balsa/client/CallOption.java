@@ -167,6 +167,10 @@ public final class CallOption {
         return kind + (kind == Kind.EXACTLY_ONCE ? "" : "=" + value);
     }
 
+    boolean isIdempotencyKey() {
+        return kind == Kind.IDEMPOTENCY_KEY;
+    }
+
     /** Applies a caller's options. Throws IllegalArgumentException if one would cancel another's guarantee. */
     static CallOptions resolve(CallOptions defaults, CallOption... options) {
         return Objects.requireNonNull(options, "options is null").length == 0 ? defaults : override(defaults, options);

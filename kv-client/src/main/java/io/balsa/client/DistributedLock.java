@@ -90,7 +90,11 @@ public final class DistributedLock {
         return parts.locks().acquireAsync(lock, checked(wait), LockAcquisition.Progress.IGNORED);
     }
 
-    private static Duration checked(Duration wait) {
+    LockSpec spec() {
+        return lock;
+    }
+
+    static Duration checked(Duration wait) {
         if (Objects.requireNonNull(wait, "wait is null").isNegative()) {
             throw new IllegalArgumentException("wait must not be negative; got " + wait);
         }

@@ -2,6 +2,8 @@ package io.balsa.client;
 
 import io.balsa.client.internal.recipe.SemaphoreQueue;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * A distributed semaphore, which limits how many clients hold a permit at the same time. This class is immutable and
@@ -41,6 +43,28 @@ public final class Semaphore {
      */
     public Permit acquire(Duration wait) {
         return queue.acquire(wait);
+    }
+
+    /**
+     * Acquires a permit only if one is free and no other caller waits for it.
+     *
+     * @return the permit, or empty if none is available
+     * @throws NotAppliedException with the code {@code count_mismatch} if the current holders specified a different number
+     *     of permits, {@code deadline} if the servers were unavailable, {@code interrupted} or {@code closed}
+     */
+    public Optional<Permit> tryAcquire() {
+        return queue.tryAcquire();
+    }
+
+    /**
+     * Reads the permits that are in use, at one revision.
+     *
+     * @param options overrides of the client's defaults for this call
+     * @return the holders, oldest first
+     * @throws NotAppliedException if the request fails
+     */
+    public List<PermitHolder> holders(CallOption... options) {
+        return queue.holders(CallOption.resolve(queue.defaults(), options));
     }
 
     /** {@return a human-readable description, whose format may change} */

@@ -1,9 +1,12 @@
 package io.balsa.client;
 
+import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Futures;
+import io.balsa.client.internal.recipe.KeyUpdate;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -239,6 +242,50 @@ public final class TypedKeys<T> {
     public CompletableFuture<PutResult> compareAndSetAsync(TypedValue<T> known, T value, CallOption... options) {
         KeyValue raw = raw(known);
         return client.compareAndSetAsync(raw.key(), encoded(value), raw.modRevision(), options);
+    }
+
+    /**
+     * Replaces a key's value with a function of it, as described for
+     * {@link BalsaClient#update(String, Function, CallOption...)}.
+     *
+     * @param key the key
+     * @param function computes the new value from the current one, which is empty if the key does not exist
+     * @param options overrides of the client's defaults for this call
+     * @return the written value and its metadata
+     * @throws UndecodableException if the current value cannot be decoded
+     * @throws NotAppliedException if no write was applied
+     * @throws UnknownOutcomeException if the function's last result may have been written
+     */
+    public TypedValue<T> update(String key, Function<Optional<T>, T> function, CallOption... options) {
+        return update(Key.of(key), function, options);
+    }
+
+    /**
+     * Replaces a key's value with a function of it, as described for
+     * {@link BalsaClient#update(String, Function, CallOption...)}.
+     *
+     * @param key the key
+     * @param function computes the new value from the current one, which is empty if the key does not exist
+     * @param options overrides of the client's defaults for this call
+     * @return the written value and its metadata
+     * @throws UndecodableException if the current value cannot be decoded
+     * @throws NotAppliedException if no write was applied
+     * @throws UnknownOutcomeException if the function's last result may have been written
+     */
+    public TypedValue<T> update(Key key, Function<Optional<T>, T> function, CallOption... options) {
+        Objects.requireNonNull(key, "key is null");
+        Objects.requireNonNull(function, "function is null");
+        CallOptions resolved = client.resolve(options);
+        if (Stream.of(options).anyMatch(CallOption::isIdempotencyKey)) {
+            throw new IllegalArgumentException(
+                    "update with a function does not accept an idempotency key, because it may send several different writes");
+        }
+        Function<Optional<KeyValue>, byte[]> onBytes = current -> {
+            T next = function.apply(current.map(found -> decoded(found).value()));
+            return encoded(Objects.requireNonNull(next, "the function returned null"))
+                    .clone();
+        };
+        return decoded(new KeyUpdate(client.parts.leases(), key, onBytes, resolved).run());
     }
 
     /**

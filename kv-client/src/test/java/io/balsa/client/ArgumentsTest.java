@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,6 +43,7 @@ final class ArgumentsTest {
             entry(HealthCheck.class, HealthCheck.of(() -> true)),
             entry(KeyStore.class, assertDoesNotThrow(() -> KeyStore.getInstance("PKCS12"))),
             entry(Collection.class, new ArrayList<>()),
+            entry(Function.class, Function.identity()),
             entry(Path.class, Path.of("a.pem")),
             entry(Duration.class, Duration.ofMillis(1)));
 

@@ -124,9 +124,11 @@ final class OverloadsTest {
                 "typed",
                 "counter",
                 "lock",
+                "multiLock",
                 "readWriteLock",
                 "semaphore",
                 "barrier",
+                "partitions",
                 "watchLocks",
                 "elect",
                 "register");

@@ -5,6 +5,7 @@ import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
 import io.balsa.client.ClientInternals;
 import io.balsa.client.Lease;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.PreconditionFailedException;
 import io.balsa.client.PutResult;
 import io.balsa.client.Txn;
@@ -20,16 +21,18 @@ import io.balsa.linearizability.LinearizabilityChecker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Concurrent key calls and transactions on a few keys, whose history must be linearizable, and writes with a lease. */
+/** Concurrent key calls and transactions on a few keys, whose history must be linearizable, updates with a function, and writes with a lease. */
 final class KeyWorkload implements Workload {
     /** Outlasts an election, which takes real time. */
     private static final CallOption PATIENT = CallOption.deadline(Duration.ofSeconds(40));
@@ -38,6 +41,8 @@ final class KeyWorkload implements Workload {
     private final History history;
     private final AtomicInteger operations = new AtomicInteger();
     private final Map<String, Long> lastSeen = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> appended = new ConcurrentHashMap<>();
+    private final Set<String> neverAppended = ConcurrentHashMap.newKeySet();
 
     /** A key that belongs to one cluster. */
     private record Register(BalsaClient client, String cluster, String key, CallOption deadline) {
@@ -54,10 +59,14 @@ final class KeyWorkload implements Workload {
 
     @Override
     public void step(BalsaClient client, Random random) {
-        if (random.nextInt(8) == 0) {
-            createAndDelete(client, random);
-            return;
+        switch (random.nextInt(8)) {
+            case 0 -> createAndDelete(client, random);
+            case 1 -> appendToList(client);
+            default -> callRegisters(client, random);
         }
+    }
+
+    private void callRegisters(BalsaClient client, Random random) {
         String cluster = ClientInternals.clusterUuid(client);
         long begin = world.time.millis();
         List<CompletableFuture<?>> calls = new ArrayList<>();
@@ -66,7 +75,7 @@ final class KeyWorkload implements Workload {
                     client,
                     cluster,
                     world.prefix + cluster + "/" + world.round / 2 + "/" + random.nextInt(3),
-                    mustSucceed(begin) ? PATIENT : CallOption.deadline(Duration.ofSeconds(5)));
+                    deadline(begin));
             calls.add(random.nextInt(3) == 0 ? read(register) : write(register, random.nextInt(3)));
         }
         try {
@@ -79,6 +88,39 @@ final class KeyWorkload implements Workload {
 
     private boolean mustSucceed(long beginMillis) {
         return world.network.hasSessions && beginMillis > world.onlyFailoversSinceMillis;
+    }
+
+    private CallOption deadline(long beginMillis) {
+        return mustSucceed(beginMillis) ? PATIENT : CallOption.deadline(Duration.ofSeconds(5));
+    }
+
+    /** Adds a unique element with a function. The result must have every acknowledged one once, and none that has failed. */
+    private void appendToList(BalsaClient client) {
+        String cluster = ClientInternals.clusterUuid(client);
+        long begin = world.time.millis();
+        Register list = new Register(client, cluster, world.prefix + cluster + "/list", deadline(begin));
+        Set<String> acknowledged = appended.computeIfAbsent(list.key(), _ -> ConcurrentHashMap.newKeySet());
+        Set<String> earlier = Set.copyOf(acknowledged);
+        String element = String.valueOf(operations.incrementAndGet());
+        String written;
+        try {
+            written = client.update(list.key(), old -> old.orElse("") + element + " ", list.deadline())
+                    .valueText();
+        } catch (BalsaException failure) {
+            if (failure instanceof NotAppliedException) {
+                neverAppended.add(element);
+            }
+            world.check(!mustSucceed(begin), Property.FAILOVER_FAILS_NO_CALL, failure);
+            throw failure;
+        }
+        if (list.isCurrent()) {
+            acknowledged.add(element);
+            List<String> elements = List.of(written.split(" "));
+            boolean isRight = Set.copyOf(elements).size() == elements.size()
+                    && elements.containsAll(earlier)
+                    && Collections.disjoint(elements, neverAppended);
+            world.check(isRight, Property.TRUE_OUTCOMES, List.of(elements, earlier, neverAppended));
+        }
     }
 
     private CompletableFuture<?> read(Register register) {

@@ -6,14 +6,19 @@ import io.balsa.client.ClientInternals;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.DistributedReadWriteLock;
 import io.balsa.client.Held;
+import io.balsa.client.HeldLocks;
 import io.balsa.client.LeaderElection;
 import io.balsa.client.Lease;
 import io.balsa.client.NotAppliedException;
+import io.balsa.client.Permit;
+import io.balsa.client.PermitHolder;
+import io.balsa.client.Semaphore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,10 +47,15 @@ final class RecipeWorkload implements Workload {
         DistributedLock lock = client.lock(name).ttl(World.TTL);
         DistributedReadWriteLock shared = client.readWriteLock(name).ttl(World.TTL);
         switch (Math.floorMod(name.hashCode(), 5)) {
-            case 0 -> hold(client, name, lock.tryAcquire().orElseGet(() -> lock.acquire(WAIT)), false, millis);
+            case 0 -> {
+                if (random.nextInt(3) == 0) {
+                    holdTwo(client, name, random.nextBoolean(), millis);
+                } else {
+                    hold(client, name, lock.tryAcquire().orElseGet(() -> lock.acquire(WAIT)), false, millis);
+                }
+            }
             case 1 -> campaign(client, lock, millis);
-            case 2 ->
-                hold(client, name, client.semaphore(name, 1).ttl(World.TTL).acquire(WAIT), false, millis);
+            case 2 -> holdPermit(client, name, random.nextBoolean(), millis);
             case 3 -> {
                 boolean reads = random.nextBoolean();
                 hold(client, name, reads ? shared.acquireRead(WAIT) : shared.acquireWrite(WAIT), reads, millis);
@@ -69,6 +79,30 @@ final class RecipeWorkload implements Workload {
             if (lease instanceof Held held) {
                 client.put(name, "fenced", CallOption.fence(held));
             }
+        }
+    }
+
+    private void holdTwo(BalsaClient client, String name, boolean isReversed, long millis) throws InterruptedException {
+        List<String> names = List.of(name, name + "/second");
+        try (HeldLocks both = client.multiLock(isReversed ? names.reversed() : names)
+                .ttl(World.TTL)
+                .acquire(WAIT)) {
+            enter(client, names.getLast(), both.get(names.getLast()), false);
+            hold(client, name, both.get(name), false, millis);
+        }
+    }
+
+    private void holdPermit(BalsaClient client, String name, boolean triesFirst, long millis)
+            throws InterruptedException {
+        Semaphore semaphore = client.semaphore(name, 1).ttl(World.TTL);
+        Optional<Permit> free = triesFirst ? semaphore.tryAcquire() : Optional.empty();
+        try (Permit permit = free.orElseGet(() -> semaphore.acquire(WAIT))) {
+            List<PermitHolder> holders = semaphore.holders();
+            world.check(
+                    holders.equals(List.of(new PermitHolder(permit.key(), permit.id()))) || !permit.isAlive(),
+                    Property.EXCLUSION,
+                    permit + " among " + holders);
+            hold(client, name, permit, false, millis);
         }
     }
 

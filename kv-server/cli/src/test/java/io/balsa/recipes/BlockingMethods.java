@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +38,9 @@ import org.jspecify.annotations.Nullable;
 final class BlockingMethods {
     /** The methods that wait for no server. Any new method counts as blocking until it is listed here. */
     private static final Pattern LOCAL = Pattern.compile(".*\\.(toString|ttl|elect|onChange)"
-            + "|BalsaClient\\.(counter|typed|register|lock|readWriteLock|semaphore|barrier|access|history|at|watchLocks)"
-            + "|DistributedLock\\.(name|value)|RevisionView\\.revision"
+            + "|BalsaClient\\.(counter|typed|register|lock|multiLock|readWriteLock|semaphore|barrier|access|history|at|watchLocks)"
+            + "|DistributedLock\\.(name|value)|MultiLock\\.value|RevisionView\\.revision"
+            + "|BalsaClient\\.partitions|Partitions\\..*"
             + "|LeaderElection\\.(isLeader|rejection|lastError|checkFailure|stepDown)"
             + "|Registration\\.(isConfirmed|lastError|update|close)"
             + "|CachedPrefix\\.(get|snapshot|revision|staleFor|wasEmptied|close)");
@@ -112,6 +114,7 @@ final class BlockingMethods {
             case "Counter" -> client.counter(name);
             case "TypedKeys" -> client.typed(TEXT);
             case "DistributedLock" -> client.lock(name).ttl(Caller.LONG_TTL);
+            case "MultiLock" -> client.multiLock(name, name + "-second").ttl(Caller.LONG_TTL);
             case "Semaphore" -> client.semaphore(name, 1).ttl(Caller.LONG_TTL);
             case "DistributedReadWriteLock" -> client.readWriteLock(name).ttl(Caller.LONG_TTL);
             case "Barrier" -> client.barrier(name, 1);
@@ -124,6 +127,7 @@ final class BlockingMethods {
                     default -> name;
                 };
             case "Object" -> name;
+            case "Function" -> (Function<Optional<String>, String>) _ -> name;
             case "Key" -> Key.of(name);
             case "byte[]" -> new byte[1];
             case "long", "Long" -> method.getName().equals("keepAlive") ? lease : nextRevisionIfAwaited(method);

@@ -178,7 +178,7 @@ final class BlockingMethodsTest {
             case CLOSE -> isWatch || isCache ? "ok|closed" : "closed";
             // Some waits do not ask the pool for another thread.
             case WAIT_THROWS ->
-                isCache || method.matches("(Semaphore|Barrier|DistributedReadWriteLock).*")
+                isCache || method.matches("(Semaphore(?!.holders)|Barrier|DistributedReadWriteLock).*")
                         ? Caller.OK
                         : "RejectedExecutionException";
             case QUEUED_TASKS, BUSY_EXECUTOR, BLOCKING_EXECUTOR, REJECTING_EXECUTOR, DIRECT_EXECUTOR ->

@@ -13,6 +13,8 @@ import io.balsa.client.Held;
 import io.balsa.client.Lease;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Permit;
+import io.balsa.client.PermitHolder;
+import io.balsa.client.Semaphore;
 import io.balsa.client.Txn;
 import io.balsa.client.TxnResult;
 import java.nio.file.Path;
@@ -101,6 +103,37 @@ final class RecipeCostTest {
                     .hasMessageContaining("in use");
             assertThatThrownBy(() -> client.semaphore("outer", 5).acquire(LONG))
                     .hasFieldOrPropertyWithValue("code", "count_mismatch");
+        }
+    }
+
+    @Test
+    void tryAcquireTakesOnlyFreePermitsAndNeverQueues() {
+        try (BalsaClient own = observed()) {
+            Semaphore pool = own.semaphore("tried", 1).ttl(Caller.LONG_TTL);
+            try (Permit _ = pool.tryAcquire().orElseThrow()) {
+                assertThat(pool.tryAcquire()).isEmpty();
+                assertThatThrownBy(own.semaphore("tried", 2)::tryAcquire)
+                        .hasFieldOrPropertyWithValue("code", "count_mismatch");
+            }
+            pool.tryAcquire().orElseThrow().close();
+            try (Held _ = client.lock("semaphores/tried").acquire(LONG)) {
+                assertThat(pool.tryAcquire()).as("with an earlier waiter").isEmpty();
+            }
+            assertThat(calls).doesNotContain("lock");
+        }
+    }
+
+    @Test
+    void tryAcquireAndHoldersIgnoreANestedName() {
+        Semaphore pool = client.semaphore("parent", 2);
+        assertThat(pool.holders()).isEmpty();
+        try (Permit _ = client.semaphore("parent/0", 1).acquire(LONG);
+                Permit first = pool.tryAcquire().orElseThrow();
+                Permit second = pool.tryAcquire().orElseThrow()) {
+            assertThat(pool.tryAcquire()).isEmpty();
+            assertThat(pool.holders())
+                    .containsExactly(
+                            new PermitHolder(first.key(), first.id()), new PermitHolder(second.key(), second.id()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.protocol;
 
 import io.balsa.client.Lease;
+import io.balsa.client.PutResult;
 import io.balsa.client.internal.support.JsonBytes;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +43,15 @@ public record Lifetime(
 
     public static Lifetime of(long lease) {
         return new Lifetime("lease", String.valueOf(checked(lease)), null);
+    }
+
+    /** Returns the ID of a key's lease after a put with this lifetime. {@code before} is the ID that it had until then. */
+    public long leaseAfter(PutResult put, long before) {
+        return switch (parameter) {
+            case "lease" -> Long.parseLong(value);
+            case "keepLease" -> before;
+            default -> put.modRevision();
+        };
     }
 
     public static long checked(long lease) {

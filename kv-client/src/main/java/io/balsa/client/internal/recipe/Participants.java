@@ -7,14 +7,17 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Page;
 import io.balsa.client.internal.call.CallOptions;
+import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.protocol.TxnComparison;
+import io.balsa.client.internal.request.ConsistentListing;
 import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.TxnCalls;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.Utf8;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The keys that represent a semaphore's permits, a barrier's parties or a read-write lock's readers. Each key is a
@@ -36,6 +39,25 @@ public record Participants(String recipe, String prefix, int count, String unit)
             cursor = page.cursor();
         } while (cursor != null);
         return all;
+    }
+
+    /** Returns the keys of all participants at one revision, oldest first, without waiting for the end of an outage. */
+    Stream<KeyValue> snapshot(Calls calls, CallOptions options) {
+        return new ConsistentListing(calls, query(), options, null, ConsistentListing.defaultBytesMax())
+                .read()
+                .entries()
+                .filter(this::isParticipant);
+    }
+
+    /**
+     * Returns whether one page shows that {@link #areIncomplete} counts no key of another name. Throws if {@link #checkCount}
+     * fails.
+     */
+    boolean areCountedExactly(Waiter waiter) {
+        Page all = waiter.call(KeyCalls.page(query().withPageSize(PAGE_SIZE_MAX), waiter.linearizable()));
+        List<KeyValue> own = all.items().stream().filter(this::isParticipant).toList();
+        checkCount(own);
+        return !all.more() && own.size() == all.items().size();
     }
 
     /** Returns whether there are at least {@code count} participants. Throws if {@link #checkCount} fails. */

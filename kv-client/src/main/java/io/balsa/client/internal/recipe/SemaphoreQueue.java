@@ -4,14 +4,18 @@ import io.balsa.client.Held;
 import io.balsa.client.Key;
 import io.balsa.client.NotAppliedException;
 import io.balsa.client.Permit;
+import io.balsa.client.PermitHolder;
 import io.balsa.client.internal.assembly.ClientParts;
+import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.lease.Waiter;
 import io.balsa.client.internal.lock.LockAcquisition;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.lock.PrefixWait;
 import io.balsa.client.internal.support.OneLine;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Grants the permits of a semaphore: the head of the queue waits until fewer than all are taken. Immutable. */
@@ -48,6 +52,38 @@ public final class SemaphoreQueue {
 
     public Permit acquire(Duration wait) {
         return queue.acquire(wait, this::queueOnce);
+    }
+
+    /** Does not queue, because an entry would make the attempts of all other callers fail while it exists. */
+    public Optional<Permit> tryAcquire() {
+        try {
+            return queue.acquire(Duration.ZERO, this::tryOnce);
+        } catch (NotAppliedException failure) {
+            if (failure.code().equals("lock_held")) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
+    }
+
+    private Optional<Permit> tryOnce(Waiter waiter) {
+        queue.awaitOwnReleases(waiter);
+        PermitAttempt attempt = PermitAttempt.limited(queue, null);
+        Permit free = attempt.run(waiter);
+        if (free != null || (attempt.isSupported() && permits.areCountedExactly(waiter))) {
+            return Optional.ofNullable(free);
+        }
+        return Optional.ofNullable(queueOnce(waiter));
+    }
+
+    public List<PermitHolder> holders(CallOptions options) {
+        return permits.snapshot(parts.calls(), options)
+                .map(permit -> new PermitHolder(permit.key(), permit.lease()))
+                .toList();
+    }
+
+    public CallOptions defaults() {
+        return parts.calls().defaults();
     }
 
     /**
