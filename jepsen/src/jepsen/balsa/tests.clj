@@ -23,6 +23,7 @@
             [jepsen.balsa.queue :as queue]
             [jepsen.balsa.recipes.cache :as cache]
             [jepsen.balsa.recipes.lock :as client-lock]
+            [jepsen.balsa.recipes.partitions :as partitions]
             [jepsen.balsa.recipes.read-write-lock :as read-write-lock]
             [jepsen.balsa.recipes.semaphore :as semaphore]
             [jepsen.balsa.register :as register]
@@ -53,6 +54,7 @@
     "lock" lock/workload
     "long-fork" long-fork/workload
     "member" member/workload
+    "partitions" partitions/workload
     "queue" queue/workload
     "read-write-lock" read-write-lock/workload
     "register" register/workload
@@ -119,6 +121,7 @@
    ["lease" [:pause :kill]]
    ["client-lock" [:pause :partition] {:via "proxy"}]
    ["client-election" [:quorum]]
+   ["partitions" [:kill :partition]]
    ["jetcd-lock" [:pause]]])
 
 (def matrix
@@ -152,8 +155,8 @@
     [workload nemesis]))
 
 (def recipes
-  "The workloads that use the Java client's recipes: its locks, elections, semaphores and caches."
-  ["client-lock" "client-election" "semaphore" "read-write-lock" "cache"])
+  "The workloads that use the Java client's recipes: its locks, elections, semaphores, caches and partitions."
+  ["client-lock" "client-election" "semaphore" "read-write-lock" "cache" "partitions"])
 
 (def recipe-matrix
   "The tests of test-recipes."

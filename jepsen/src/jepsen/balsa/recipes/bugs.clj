@@ -3,9 +3,9 @@
 
 (def controls
   "The controls, each as [bug workload faults options]. A control is a test that must detect a planted bug. Each of the
-  client's recipes (lock, election, semaphore, read-write lock and cache) has a control with direct connections, and
-  one with the proxy. Each bug must cause one of the listed :anomalies. Leaked queue entries (:never-back) are detected
-  only at the end of a run, so the controls for leaks have a short :time-limit."
+  client's recipes (lock, election, semaphore, read-write lock, cache and partitions) has a control with direct
+  connections, and one with the proxy. Each bug must cause one of the listed :anomalies. Leaked queue entries (:never-back)
+  and :uneven shares are detected only at the end of a run, so their controls have a short :time-limit."
   [["an interrupted waiter stays in the lock queue" "client-lock" []
     {:anomalies [:never-back], :time-limit 1}]
    ["a failed renewal extends the lease" "client-lock" []
@@ -31,7 +31,11 @@
    ["a cache shows part of a transaction" "cache" []
     {:anomalies [:inconsistent]}]
    ["a reloaded cache keeps deleted keys" "cache" []
-    {:anomalies [:inconsistent], :via "proxy"}]])
+    {:anomalies [:inconsistent], :via "proxy"}]
+   ["a partition's commit omits its fencing token" "partitions" []
+    {:anomalies [:repeated]}]
+   ["a worker hands no partition over" "partitions" []
+    {:anomalies [:uneven], :via "proxy", :time-limit 1}]])
 
 (def patches
   "A map from a bug's name to its patches. Bugs that io.balsa.bugs.BugZoo defines are omitted. Each patch is
@@ -92,4 +96,10 @@
    "a reloaded cache keeps deleted keys"
    [["client/internal/cache/PrefixCache.java"
      "isListingComplete = false;"
-     "isListingComplete = false; next.putAll(entries);"]]})
+     "isListingComplete = false; next.putAll(entries);"]]
+
+   "a partition's commit omits its fencing token"
+   [["client/CallOption.java" "case FENCE -> fence = only(" "case FENCE -> only("]]
+
+   "a worker hands no partition over"
+   [["client/internal/partition/Share.java" "candidate.handOver(reason.apply(partition));" ""]]})
