@@ -39,15 +39,17 @@ final class ClientBugs {
                                 "leadership is released while its task still runs",
                                 "61",
                                 "client.LeaderElectionTest.closingAnElectionHandsOverLeadershipAfterTheLeaderTaskEnds")
-                        .by("client/internal/recipe/Campaign.java", "term.interrupt();", """
-                                    held.lease().interruptOnLoss(null);
-                                    held.close();
-                                    var options = new io.balsa.client.internal.call.CallOptions(
-                                            Duration.ofSeconds(5), io.balsa.client.Consistency.LINEARIZABLE,
-                                            null, null, null, () -> 0, false);
-                                    while (locks.holder(lock.name(), options).map(now -> now.fence()).orElse(0L)
-                                            == held.fence()) {}
-                                    term.interrupt();"""),
+                        .by("client/internal/recipe/Campaign.java", "withdraw();", """
+                                    if (held != null && thread != Thread.currentThread()) {
+                                        held.lease().interruptOnLoss(null);
+                                        held.close();
+                                        var options = new io.balsa.client.internal.call.CallOptions(
+                                                Duration.ofSeconds(5), io.balsa.client.Consistency.LINEARIZABLE,
+                                                null, null, null, () -> 0, false);
+                                        while (locks.holder(lock.name(), options).map(now -> now.fence()).orElse(0L)
+                                                == held.fence()) {}
+                                    }
+                                    withdraw();"""),
                 tested(
                                 "an interrupted waiter stays in the lock queue",
                                 "62",
