@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.balsa.client.FakeServer.Response;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,21 @@ final class IdempotentWriteTest {
                 UnknownOutcomeException.class, () -> client(server.url()).put("k", "v", CallOption.exactlyOnce()));
         assertThat(failure.code()).isEqualTo("idempotency_key_forgotten");
         assertThat(server.requests()).hasSize(2);
+    }
+
+    @Test
+    void aNewCandidateAlsoRetriesWithTheCurrentRevision() throws Exception {
+        CompletableFuture<String> retried = new CompletableFuture<>();
+        FakeServer server = server(request -> {
+            if (request.header("Idempotency-Since").equals("90")) {
+                retried.complete(request.target());
+            }
+            return request.target().startsWith("/v1/status") ? STATUS : FORGOTTEN;
+        });
+
+        var _ = client(server.url()).elect("job", "a", _ -> {});
+
+        assertThat(retried).succeedsWithin(Duration.ofSeconds(20)).asString().startsWith("/v1/locks");
     }
 
     /** The client was idle while others wrote much, or has only just begun. */

@@ -115,7 +115,7 @@ public final class Calls {
                 transport,
                 rawTransport,
                 clock,
-                () -> !inFlight.stream().allMatch(Invocation::isBackground));
+                () -> inFlight.stream().anyMatch(Invocation::mayNeedSearch));
         StatusCheck statusCheck = new StatusCheck(endpoints, transport, clock, sender::together);
         this.shared = new Invocation.Shared(
                 leaderSearch, statusCheck, pacer, credentials, exceptions, clock, fence -> fenceRejected.accept(fence));

@@ -109,6 +109,8 @@ public final class Invocation<T> {
     private volatile boolean usesExecutor;
     /** The internal error that prevents the call from continuing, or null. */
     private volatile @Nullable Throwable internalError;
+    /** Whether the call has joined a leader search. */
+    private volatile boolean hasSearched;
     /** The supervisor ticks since the call's deadline or completion. Confined to the supervisor's thread. */
     private int lateTicks;
 
@@ -263,6 +265,11 @@ public final class Invocation<T> {
         return isPaced() || policy == AttemptPolicy.LONG_POLL;
     }
 
+    /** Returns whether a search must go on for this call. Background work needs one only to learn the current revision. */
+    boolean mayNeedSearch() {
+        return !isBackground() || hasSearched;
+    }
+
     /** The server that a call waits for. {@code isSecond} if an earlier attempt is still open. */
     record Waiting(Endpoint on, long sinceNanos, boolean isSecond) {}
 
@@ -411,6 +418,7 @@ public final class Invocation<T> {
 
     private void searchLeader(Consumer<LeaderSearch.Found> next) {
         if (enter(Phase.SEARCHING_LEADER)) {
+            hasSearched = true;
             shared.leaderSearch.find(null, found -> guarded(() -> next.accept(found)));
         }
     }
