@@ -32,8 +32,8 @@ public final class PartitionWorker implements AutoCloseable {
      * Hands all partitions over, and leaves the group. Call it before closing the client, which would interrupt the tasks.
      *
      * <p>It waits for the tasks, but only for a few seconds beyond the {@linkplain Partitions#gracePeriod grace period}. A task
-     * that still runs then keeps its partition until it returns, or the client is closed. A task that calls this method does not
-     * wait.
+     * that still runs then keeps its partition until it returns, or the client is closed. An interrupted thread, or a task that
+     * calls this method, does not wait.
      */
     @Override
     public void close() {

@@ -17,6 +17,7 @@ public final class BatchingSender implements Sender {
     private final Opener transport;
     private final Scheduler timer;
     private final BiConsumer<Runnable, Runnable> delivery;
+    private final boolean hasCallers;
     private final Map<LaneKey, BatchLane> lanes = new ConcurrentHashMap<>();
 
     private final AtomicInteger collecting = new AtomicInteger();
@@ -47,8 +48,11 @@ public final class BatchingSender implements Sender {
      * Creates a sender.
      *
      * @param delivery runs its first argument, which ends the calls of a batch, and its second after their callbacks
+     * @param hasCallers whether an application waits for the operations, so that their latency is worth further connections
      */
-    public BatchingSender(Opener transport, Scheduler timer, BiConsumer<Runnable, Runnable> delivery) {
+    public BatchingSender(
+            Opener transport, Scheduler timer, BiConsumer<Runnable, Runnable> delivery, boolean hasCallers) {
+        this.hasCallers = hasCallers;
         this.delivery = delivery;
         this.transport = transport;
         this.timer = timer;
@@ -68,6 +72,7 @@ public final class BatchingSender implements Sender {
                         (server, request) -> transport.open(server, request.expecting(cluster)),
                         timer,
                         delivery,
+                        hasCallers,
                         cluster.features(),
                         () -> stopped || collecting.get() > 0));
         return new BatchedExchange(lane, operation, batchEntry);

@@ -22,7 +22,7 @@ public final class RenewalSenders {
 
     public RenewalSenders(BatchingSender.Opener transport, Scheduler timer, boolean batching) {
         this.alone = Sender.unbatched(transport);
-        this.batches = batching ? new BatchingSender(transport, timer, RenewalSenders::deliver) : alone;
+        this.batches = batching ? new BatchingSender(transport, timer, RenewalSenders::deliver, false) : alone;
     }
 
     private static void deliver(Runnable endCalls, Runnable sendNext) {

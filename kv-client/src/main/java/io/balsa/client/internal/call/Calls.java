@@ -101,7 +101,7 @@ public final class Calls {
         this.timer = timer;
         this.clock = clock;
         this.sender = batching
-                ? new BatchingSender(transport::open, clock, callbacks::inOneTask)
+                ? new BatchingSender(transport::open, clock, callbacks::inOneTask, true)
                 : Sender.unbatched(transport::open);
         this.renewals = new RenewalSenders(transport::openUrgent, clock, batching);
         this.pacer = new RetryPacer(clock);

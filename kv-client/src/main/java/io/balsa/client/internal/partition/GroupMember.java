@@ -16,8 +16,10 @@ import io.balsa.client.internal.recipe.RegisteredKey;
 import io.balsa.client.internal.recipe.RetryErrors;
 import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.support.BackgroundLog;
+import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.LoggerNames;
 import io.balsa.client.internal.support.OneLine;
+import io.balsa.client.internal.support.OutageWarnings;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +29,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -67,8 +72,10 @@ public final class GroupMember {
         if (leases.lifecycle().isClosed()) {
             throw Lifecycle.closed("join " + spec.keys());
         }
-        this.errors = newErrors(parts, "cannot follow its group");
-        this.lockErrors = newErrors(parts, "cannot request its partitions");
+        this.errors = newErrors(parts, "cannot follow its group", () -> true);
+        // Some requests may succeed while others fail, so that each failure looks new.
+        this.lockErrors =
+                newErrors(parts, "cannot request its partitions", new OutageWarnings(leases::nowNanos)::tryWarn);
         ThreadFactory threads = Objects.requireNonNullElse(
                 spec.threads(), leases.namedThreads("partition", spec.keys().group())::newVirtualThread);
         this.share = new Share(parts, spec, name, task, new Campaign.Context(threads, lockErrors, log));
@@ -82,12 +89,13 @@ public final class GroupMember {
         });
     }
 
-    private RetryErrors newErrors(ClientParts parts, String problem) {
-        return new RetryErrors(
-                leases::nowNanos,
-                parts.outageWarnings(),
-                text -> leases.runCallback(
-                        () -> log.write(LOG, Level.WARNING, this + " " + problem + "; retrying: " + text, null)));
+    private RetryErrors newErrors(ClientParts parts, String problem, BooleanSupplier mayWarn) {
+        return new RetryErrors(leases::nowNanos, parts.outageWarnings(), text -> {
+            if (mayWarn.getAsBoolean()) {
+                leases.runCallback(
+                        () -> log.write(LOG, Level.WARNING, this + " " + problem + "; retrying: " + text, null));
+            }
+        });
     }
 
     private byte[] value(boolean isLeaving) {
@@ -118,7 +126,8 @@ public final class GroupMember {
     private void maintain() {
         hasNews = false;
         try {
-            if (!(view.read() instanceof Group group) || !actOn(group)) {
+            Group group = view.read();
+            if (group == null || !actOn(group)) {
                 waiter.await(() -> hasNews, view.idleTime());
             }
         } catch (BalsaException failure) {
@@ -216,8 +225,15 @@ public final class GroupMember {
         var _ = handedOver.thenRun(leases.schedule(cleanupTime, () -> unassigned.complete(true)));
         var _ = handedOver.thenRun(waiter::cancel);
         Duration timeMax = spec.grace().plus(cleanupTime.multipliedBy(2));
-        if (mayWait && new TimeLimit(timeMax).awaitUninterruptibly(handedOver)) {
-            calls.awaitRelease(waiter.done());
+        try {
+            if (mayWait) {
+                var _ = FutureWaits.get(handedOver, timeMax.toNanos());
+                calls.awaitRelease(waiter.done());
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException stuck) {
+            // The task is logged, and the worker leaves when it has returned.
         }
         log.flush();
     }

@@ -6,11 +6,13 @@ import io.balsa.client.internal.lock.HeldLock;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.recipe.Campaign;
 import io.balsa.client.internal.support.Tenure;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * stop delays only its own partition. Thread-safe.
  */
 final class Share {
+    /** Thousands of simultaneous requests would exceed their deadlines, and the next assignment may make them needless. */
+    private static final int STARTING_MAX = 128;
+
     private final ClientParts parts;
     private final WorkerSpec spec;
     private final String worker;
@@ -34,6 +39,10 @@ final class Share {
     private final Map<Integer, Candidate> candidates = new HashMap<>();
 
     private Set<Integer> wanted = Set.of();
+    private Queue<Integer> unrequested = new ArrayDeque<>();
+    /** The number of candidates that the servers have not queued yet. */
+    private int starting;
+
     private boolean isClosed;
 
     /** The election for one partition. Its fields are guarded by the share. */
@@ -96,21 +105,37 @@ final class Share {
                 candidate.handOver(reason.apply(partition));
             }
         });
-        partitions.forEach(this::requestIfWanted);
+        unrequested = new ArrayDeque<>(partitions);
+        requestMore();
     }
 
-    private void requestIfWanted(int partition) {
-        boolean mayStart = !isClosed && !parts.leases().lifecycle().isClosed();
-        if (mayStart && wanted.contains(partition) && !candidates.containsKey(partition)) {
-            Candidate candidate = new Candidate(partition);
-            candidates.put(partition, candidate);
-            var _ = candidate.campaign.done().thenRun(() -> ended(partition));
+    private void requestMore() {
+        while (starting < STARTING_MAX
+                && !unrequested.isEmpty()
+                && !isClosed
+                && !parts.leases().lifecycle().isClosed()) {
+            int partition = unrequested.remove();
+            if (!candidates.containsKey(partition)) {
+                Candidate candidate = new Candidate(partition);
+                candidates.put(partition, candidate);
+                starting++;
+                var _ = candidate.campaign.started().thenRun(this::started);
+                var _ = candidate.campaign.done().thenRun(() -> ended(partition));
+            }
         }
+    }
+
+    private synchronized void started() {
+        starting--;
+        requestMore();
     }
 
     private synchronized void ended(int partition) {
         candidates.remove(partition);
-        requestIfWanted(partition);
+        if (wanted.contains(partition)) {
+            unrequested.add(partition);
+            requestMore();
+        }
     }
 
     /** Requests no further partition. Returns a future that completes once all have been handed over. */

@@ -55,6 +55,19 @@ public final class Campaign {
     private final @Nullable HealthMonitor monitor;
     private final ThreadFactory termThreads;
     private final BackgroundLog log;
+    private final CompletableFuture<Boolean> firstEntry = new CompletableFuture<>();
+    private final LockAcquisition.Progress progress = new LockAcquisition.Progress() {
+        @Override
+        public void queued() {
+            errors.queued();
+            firstEntry.complete(true);
+        }
+
+        @Override
+        public void retrying(BalsaException error) {
+            errors.retrying(error);
+        }
+    };
     /** Blocks the loop between two acquisitions, and is closed when the loop has ended. */
     private final Waiter waiter;
 
@@ -159,7 +172,7 @@ public final class Campaign {
     private @Nullable HeldLock awaitLock() {
         try (Waiter turn = newWaiter();
                 var _ = lock.watchedPrefix() == null ? watches.expectLock(lock.name()) : null;
-                LockAcquisition acquisition = locks.acquisition(lock, turn, errors)) {
+                LockAcquisition acquisition = locks.acquisition(lock, turn, progress)) {
             latest = acquisition;
             setCandidacy(acquisition);
             return acquisition.acquire();
@@ -366,6 +379,11 @@ public final class Campaign {
                 thread.interrupt();
             }
         }
+    }
+
+    /** Returns a future that completes when the candidate has first been queued, or has left the election. */
+    public CompletableFuture<?> started() {
+        return CompletableFuture.anyOf(firstEntry, waiter.done());
     }
 
     /** Returns a future that completes when the election is left, and the last task has ended. */
