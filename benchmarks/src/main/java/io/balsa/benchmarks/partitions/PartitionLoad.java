@@ -3,20 +3,17 @@ package io.balsa.benchmarks.partitions;
 import io.balsa.benchmarks.cluster.BalsaOptions;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Tuning;
-import io.balsa.benchmarks.cluster.Usage;
 import io.balsa.benchmarks.report.Markdown;
 import io.balsa.benchmarks.report.Spread;
 import io.balsa.client.BalsaClient;
-import io.balsa.client.Held;
-import java.io.IOException;
+import io.balsa.client.PartitionWorker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,7 +47,7 @@ public final class PartitionLoad implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "5", description = "Its measured starts, after one that is not.")
     private int rounds;
 
-    @Option(names = "--settle", defaultValue = "65", description = "Seconds in which idle threads and connections end.")
+    @Option(names = "--settle", defaultValue = "45", description = "Seconds in which idle threads and connections end.")
     private int settleSeconds;
 
     @Mixin
@@ -153,30 +150,30 @@ public final class PartitionLoad implements Callable<Integer> {
         }
     }
 
-    /** Measures one client at a time. The worker has taken its partitions over from another. */
+    /** Measures one client at a time: a candidate that waits for one lock, and the only worker of a group. */
     private void measureSizes() throws Exception {
-        try (BalsaClient holder = BalsaClient.builder().endpoints(endpoints).build();
-                Held _ = holder.lock("one").acquire(Duration.ofMinutes(1))) {
-            addSize("A client with one lock", Set.of());
+        try (BalsaClient holder = BalsaClient.builder().endpoints(endpoints).build()) {
+            var _ = holder.lock("one").ttl(Duration.ofDays(1)).acquire(Duration.ofMinutes(1));
         }
-        Set<Thread> earlier = Thread.getAllStackTraces().keySet();
-        try (Workers workers = new Workers(endpoints, partitions / workerCount)) {
-            workers.join(Workers.IDLE);
-            workers.awaitEven();
-            addSize("A worker with " + partitions / workerCount + " partitions", earlier);
+        try (ClientSize size = new ClientSize(endpoints)) {
+            var _ = size.client.elect("one", "candidate", _ -> {});
+            addSize("A candidate for one lock", size);
+        }
+        for (int count : List.of(SMALL, partitions / workerCount)) {
+            try (ClientSize size = new ClientSize(endpoints);
+                    PartitionWorker worker = size.client
+                            .partitions(UUID.randomUUID().toString(), count)
+                            .join("w", Workers.IDLE.apply(size.client))) {
+                Workers.await("all partitions", () -> worker.owned().size() == count);
+                addSize("A worker with " + count + " partitions", size);
+            }
         }
     }
 
-    private void addSize(String subject, Set<Thread> earlier) throws IOException, InterruptedException {
-        String first = size(earlier);
+    private void addSize(String subject, ClientSize size) throws InterruptedException {
+        Thread.sleep(Duration.ofSeconds(1));
+        String first = size.count();
         Thread.sleep(Duration.ofSeconds(settleSeconds));
-        add(subject + ": connections, platform threads; after " + settleSeconds + " s", first + "; " + size(earlier));
-    }
-
-    private static String size(Set<Thread> earlier) throws IOException {
-        Stream<Thread> threads = Thread.getAllStackTraces().keySet().stream()
-                .filter(thread -> thread.getName().startsWith("balsa") && !earlier.contains(thread));
-        return Usage.connections(ProcessHandle.current().pid()) + ", "
-                + threads.map(Thread::getName).sorted().toList();
+        add(subject + ": connections, threads; after " + settleSeconds + " s", first + "; " + size.count());
     }
 }
