@@ -962,14 +962,24 @@ paths:
     get:
       operationId: getLockHistory
       tags: [locks]
-      summary: List the recent holders of a lock
+      summary: List the recent holders of a lock, or of all locks with a prefix
       description: |
-        Returns up to 32 holders, newest first, as this server has recorded them. After a crash or a snapshot, other
-        servers may know more. A lock without recorded holders has an empty list. Requires `read` or `lock` permission on the name.
+        Returns holders as this server has recorded them. After a crash or a snapshot, other servers may know more.
+
+        With `name`, returns up to 32 holders, newest first. A lock without recorded holders has an empty list. Requires `read` or `lock`
+        permission on the name.
+
+        With `prefix`, returns one page. The holder that started or ended last comes first, and holders without a known time come last.
+        A current holder is omitted if this server has no record of its start. Requires `read` or `lock` permission on the entire prefix.
+        Send a cursor only to the server that returned it, because each server uses its own clock.
       parameters:
-        - $ref: '#/components/parameters/lockInQuery'
+        - $ref: '#/components/parameters/lockInQueryOptional'
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/lockPrefix'
+        - {name: until, in: query, description: "With `prefix`: begins the list at this RFC 3339 time. Holders that started later are omitted.", schema: {type: string}}
+        - {name: limit, in: query, description: "With `prefix`: the maximum number of holders per page.", schema: {type: integer, format: int32, minimum: 1, maximum: 100}}
+        - $ref: '#/components/parameters/cursor'
       responses:
         '200':
           $ref: '#/components/responses/LockHistory'
@@ -2305,6 +2315,11 @@ components:
       required: true
       description: The name of the lock or election.
       schema: {type: string, minLength: 1}
+    lockInQueryOptional:
+      name: name
+      in: query
+      description: Selects a single lock or election instead of a prefix.
+      schema: {type: string, minLength: 1}
     lockPrefix:
       name: prefix
       in: query
@@ -2820,7 +2835,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/StepDown'}
     LockHistory:
-      description: The recent holders of a lock.
+      description: The recent holders of a lock, or a page of those of a prefix.
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -3519,17 +3534,24 @@ components:
     LockHistory:
       type: object
       additionalProperties: false
-      required: [name, server, completeSince, holders]
+      required: [server, completeSince, holders]
       properties:
-        name: {type: string}
+        name: {description: Present only with the parameter `name`., type: string}
         server: {$ref: '#/components/schemas/NodeId'}
         completeSince: {description: Every holder that ended after this time is listed., type: string, format: date-time}
         holders: {type: array, items: {$ref: '#/components/schemas/Hold'}}
+        knownTimes:
+          description: With `prefix`, the number of start and end times on all pages. The server with the most has the most complete history.
+          type: integer
+          format: int32
+        more: {description: Present only with `prefix`., type: boolean}
+        cursor: {description: The cursor for requesting the next page. Present only if `more` is true., type: string}
     Hold:
       type: object
       additionalProperties: false
       required: [fence, value, user, start, end, state, endedBy]
       properties:
+        name: {description: The name of the lock. Present only with `prefix`., type: string}
         fence: {$ref: '#/components/schemas/Revision'}
         value: {type: string}
         user: {description: Null if authentication was off., type: [string, 'null']}

@@ -2,6 +2,7 @@ package io.balsa.report.locks;
 
 import io.balsa.kv.HolderListener;
 import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseEnd;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -116,15 +117,19 @@ public final class LockHistory implements HolderListener {
         routine.timelines.values().forEach(timeline -> timeline.markGap(completeSinceMillis));
     }
 
-    /** The holds of all locks, in the order of their eviction. */
+    /** The holds of each lock, in the order of their eviction. */
     record Contents(Map<Key, View> locks, long completeSinceMillis) {}
 
     synchronized long changes() {
         return changes;
     }
 
-    /** Copies the history one lock at a time, so that the Raft thread never waits long. */
     Contents contents() {
+        return contents(KeyRange.ofPrefix(new byte[0]));
+    }
+
+    /** Copies the history of a range one lock at a time, so that the Raft thread never waits long. */
+    Contents contents(KeyRange range) {
         List<Map.Entry<Key, Timeline>> all = new ArrayList<>();
         long since;
         synchronized (this) {
@@ -132,6 +137,7 @@ public final class LockHistory implements HolderListener {
             notable.timelines.forEach((lock, timeline) -> all.add(Map.entry(lock, timeline)));
             since = completeSinceMillis;
         }
+        all.removeIf(lock -> !range.contains(lock.getKey()));
         Map<Key, View> locks = new LinkedHashMap<>();
         for (Map.Entry<Key, Timeline> lock : all) {
             synchronized (this) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.kv.Command;
 import io.balsa.kv.Credential;
 import io.balsa.kv.Key;
+import io.balsa.kv.KeyRange;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseEnd;
 import io.balsa.kv.MemoryState;
@@ -14,6 +15,7 @@ import io.balsa.kv.machine.KvStateMachine;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,6 +59,69 @@ final class LockHistoryTest {
 
     private static String time(long millis) {
         return millis == Hold.UNKNOWN ? "unknown" : Long.toString(millis);
+    }
+
+    private HistoryPage page(HistoryPage.Position from, int limit) {
+        return HistoryPage.of(history, KeyRange.ofPrefix(Key.of("p/").toBytes()), from, limit);
+    }
+
+    private static List<String> holds(HistoryPage page) {
+        return page.entries().stream().map(entry -> describe(entry.hold())).toList();
+    }
+
+    @Test
+    void prefixIsOrderedByTheLastChangeUntilATime() {
+        isRecent = false;
+        acquire(Key.of("p/0"), "replayed", 5_000);
+        isRecent = true;
+        long first = acquire(Key.of("p/1"), "a", 5_000);
+        acquire(Key.of("p/2"), "b", 5_000);
+        acquire(Key.of("q"), "other", 5_000);
+        release(first);
+        acquire(Key.of("p/1"), "c", 5_000);
+
+        HistoryPage all = page(HistoryPage.Position.first(Long.MAX_VALUE), 4);
+        assertThat(holds(all))
+                .containsExactly(
+                        "c from 106 to unknown: HELD",
+                        "a from 102 to 105: RELEASED",
+                        "b from 103 to unknown: HELD",
+                        "replayed from unknown to unknown: HELD");
+        assertThat(all.next()).isNull();
+        assertThat(all.knownTimes()).isEqualTo(4);
+        assertThat(holds(page(HistoryPage.Position.first(104), 2)))
+                .containsExactly("b from 103 to unknown: HELD", "a from 102 to 105: RELEASED");
+    }
+
+    @Test
+    void pagesListEachHoldOnceWhileHoldsEnd() {
+        List<Long> fences = new ArrayList<>();
+        for (int i = 0; i < 7; i++) {
+            now -= i % 3 == 0 ? 0 : 1; // Up to three holds start in the same millisecond.
+            fences.add(acquire(Key.of("p/" + i), "a", 5_000));
+        }
+        List<Long> listed = new ArrayList<>();
+        HistoryPage.Position from = HistoryPage.Position.first(Long.MAX_VALUE);
+        for (int ended = 0; from != null; ended++) {
+            HistoryPage page = page(from, 2);
+            page.entries().forEach(entry -> listed.add(entry.hold().fence()));
+            release(fences.get(ended));
+            from = page.next();
+        }
+        assertThat(listed).isEqualTo(fences.reversed());
+    }
+
+    @Test
+    void prefixIsCompleteOnlySinceItsBusiestLockIs() {
+        for (int i = 0; i <= LockHistory.HOLDS_PER_LOCK_MAX; i++) {
+            release(acquire(Key.of("p/1"), "a", 5_000));
+        }
+        assertThat(page(HistoryPage.Position.first(now), 1).completeSinceMillis())
+                .isEqualTo(102);
+    }
+
+    private void release(long fence) {
+        apply(new LeaseCommand.Revoke(fence));
     }
 
     @Test

@@ -8,20 +8,26 @@ import io.balsa.cli.support.Times;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.StringJoiner;
 import tools.jackson.core.JsonGenerator;
 
-/** Prints a response of {@code /v1/lock-history}. */
-final class LockHistoryOutput {
-    private LockHistoryOutput() {}
-
-    static void text(PrintWriter out, JsonObject history, boolean isStale) {
-        Table table = new Table("FENCE", "START", "END", "STATE", "USER", "VALUE", "REASON");
-        for (JsonObject hold : history.objects("holders")) {
+/**
+ * Prints responses of {@code /v1/lock-history}.
+ *
+ * @param history the first page
+ * @param holders the entries to print. Those of a prefix name their locks
+ */
+record LockHistoryOutput(JsonObject history, List<JsonObject> holders) {
+    void text(PrintWriter out, boolean isStale) {
+        Table table = new Table(columns("NAME", "FENCE", "START", "END", "STATE", "USER", "VALUE", "REASON"));
+        for (JsonObject hold : holders) {
             String state = hold.text("state");
             boolean isEndedByOther =
                     hold.has("endedBy") && !hold.text("endedBy").equals(hold.text("user"));
-            table.row(
+            table.row(columns(
+                    hold.text("name"),
                     hold.text("fence"),
                     time(hold, "start"),
                     state.equals("held") ? "-" : time(hold, "end"),
@@ -30,11 +36,16 @@ final class LockHistoryOutput {
                             : isStale && state.equals("held") ? "last known" : state,
                     LocksCommand.orDash(hold.text("user")),
                     LocksCommand.orDash(hold.text("value")),
-                    reason(hold));
+                    reason(hold)));
         }
         table.print(out);
         out.println("Recorded by " + ExitCodes.oneLine(history.text("server")) + "; complete since "
                 + time(history, "completeSince") + ".");
+    }
+
+    /** Omits the first cell, the lock's name, from the history of a single lock. */
+    private String[] columns(String... cells) {
+        return Arrays.copyOfRange(cells, history.has("name") ? 1 : 0, cells.length);
     }
 
     private static String reason(JsonObject hold) {
@@ -53,12 +64,14 @@ final class LockHistoryOutput {
         return object.has(field) ? Times.format(Instant.parse(object.text(field))) : "unknown";
     }
 
-    static void json(PrintWriter out, JsonObject history) throws IOException {
+    void json(PrintWriter out) throws IOException {
         Json.line(out, json -> {
-            copy(history, json, "name", "server", "completeSince");
+            copyName(history, json);
+            copy(history, json, "server", "completeSince");
             json.writeArrayPropertyStart("holders");
-            for (JsonObject hold : history.objects("holders")) {
+            for (JsonObject hold : holders) {
                 json.writeStartObject();
+                copyName(hold, json);
                 json.writeNumberProperty("fence", hold.number("fence", 0));
                 copy(hold, json, "value", "user", "start", "end", "state", "endedBy");
                 json.writeBooleanProperty("askedToStepDown", hold.isTrue("askedToStepDown"));
@@ -67,6 +80,12 @@ final class LockHistoryOutput {
             }
             json.writeEndArray();
         });
+    }
+
+    private static void copyName(JsonObject from, JsonGenerator to) {
+        if (from.has("name")) {
+            copy(from, to, "name");
+        }
     }
 
     private static void copy(JsonObject from, JsonGenerator to, String... fields) {

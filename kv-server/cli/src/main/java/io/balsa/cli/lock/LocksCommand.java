@@ -7,6 +7,7 @@ import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.ExitCodes;
 import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
+import io.balsa.cli.support.Times;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.Consistency;
@@ -16,7 +17,9 @@ import io.balsa.client.LockInfo;
 import io.balsa.client.LockPage;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,10 +40,12 @@ import tools.jackson.core.JsonGenerator;
             "  balsa locks",
             "  balsa locks scheduler",
             "  balsa locks scheduler --history",
+            "  balsa locks --prefix partitions/orders/ --history --until 14:05",
             "  balsa locks scheduler -o json | jq -r .value"
         })
 public final class LocksCommand extends ClientCommand {
     private static final int LISTED_VALUE_CHARS_MAX = 80;
+    private static final int HISTORY_LIMIT_DEFAULT = 100;
 
     @Parameters(
             paramLabel = "NAME",
@@ -54,13 +59,33 @@ public final class LocksCommand extends ClientCommand {
     @Option(
             names = "--history",
             description =
-                    "Show the recent holders of NAME, newest first, and how each one ended. Exits with 1 if none is recorded.")
+                    "Show the recent holders of NAME or --prefix, newest first, and how each one ended. Exits with 1 if none is recorded.")
     private boolean history;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            converter = Times.Converter.class,
+            description =
+                    "Begin the history of a prefix at this time: 2026-12-26T14:00, 14:00 (today) or 15m (ago). Default: now")
+    private @Nullable Instant until;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Maximum number of holders in the history of a prefix. Default: " + HISTORY_LIMIT_DEFAULT)
+    private @Nullable Integer limit;
 
     @Override
     protected int call(BalsaClient client) throws IOException, InterruptedException {
+        if ((until != null || limit != null) && !(history && prefix != null)) {
+            throw new IllegalArgumentException("--until and --limit require --history and --prefix");
+        }
         if (name == null && history) {
-            throw new IllegalArgumentException("--history requires the name of a lock or election");
+            if (prefix == null) {
+                throw new IllegalArgumentException("--history requires the name of a lock or election, or --prefix");
+            }
+            return printPrefixHistory(client, prefix);
         }
         if (name == null) {
             list(client, prefix == null ? "" : prefix);
@@ -89,15 +114,37 @@ public final class LocksCommand extends ClientCommand {
 
     private int printHistory(BalsaClient client, String lock) throws IOException, InterruptedException {
         JsonObject found = LockHistoryQuery.fetch(options, lock);
-        List<JsonObject> holders = found.objects("holders");
-        if (options.json()) {
-            LockHistoryOutput.json(out(), found);
-        } else {
-            LockHistoryOutput.text(out(), found, options.consistency() == Consistency.STALE);
-            adviseValue(holders.stream().anyMatch(hold -> hold.text("value").isEmpty()));
+        return print(new LockHistoryOutput(found, found.objects("holders")), () -> lock + recipeHint(client, lock));
+    }
+
+    private int printPrefixHistory(BalsaClient client, String names) throws IOException, InterruptedException {
+        int most = limit == null ? HISTORY_LIMIT_DEFAULT : limit;
+        if (most < 1) {
+            throw new IllegalArgumentException("--limit must be at least 1");
         }
-        if (holders.isEmpty()) {
-            report("no recorded holder: " + lock + recipeHint(client, lock));
+        client.listLocks(names, null); // Waits for a leader, and reports a denial as every command does.
+        List<JsonObject> pages = LockHistoryQuery.fetchPrefix(options, names, until, most);
+        List<JsonObject> holders =
+                pages.stream().flatMap(page -> page.objects("holders").stream()).toList();
+        int code = print(
+                new LockHistoryOutput(pages.getFirst(), holders.subList(0, Math.min(most, holders.size()))),
+                () -> "prefix '" + names + "'");
+        if (limit == null && pages.getLast().isTrue("more")) {
+            report("showing the latest " + most + " holders; use --limit or --until for earlier ones");
+        }
+        return code;
+    }
+
+    private int print(LockHistoryOutput output, Supplier<String> subject) throws IOException {
+        if (options.json()) {
+            output.json(out());
+        } else {
+            output.text(out(), options.consistency() == Consistency.STALE);
+            adviseValue(output.holders().stream()
+                    .anyMatch(hold -> hold.text("value").isEmpty()));
+        }
+        if (output.holders().isEmpty()) {
+            report("no recorded holder: " + subject.get());
             return ExitCodes.NOT_FOUND;
         }
         return ExitCodes.OK;

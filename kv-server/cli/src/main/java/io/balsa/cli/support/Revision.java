@@ -6,7 +6,6 @@ import java.io.PrintWriter;
 import java.time.ZonedDateTime;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /** A revision on the command line: a number, {@code now}, or the time at which it was current. */
 public final class Revision {
@@ -44,17 +43,7 @@ public final class Revision {
             if (text.matches("[0-9]{1,18}|[0-9]{1,3}(,[0-9]{3}){1,5}")) {
                 return new Revision(Long.parseLong(text.replace(",", "")), null);
             }
-            ZonedDateTime time;
-            try {
-                time = Times.parse(text, ZonedDateTime.now(Times.localZone()));
-            } catch (IllegalArgumentException ambiguous) {
-                throw new TypeConversionException(ambiguous.getMessage());
-            }
-            if (time == null) {
-                throw new TypeConversionException("expected a revision such as 57, 'now', or a time such as"
-                        + " 2026-12-26T14:00, 14:00 or 15m, not '" + text + "'");
-            }
-            return new Revision(-1, time);
+            return new Revision(-1, Times.convert(text, "a revision such as 57, 'now', or a time"));
         }
     }
 }

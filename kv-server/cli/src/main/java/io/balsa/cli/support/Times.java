@@ -14,6 +14,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 
 /** Parses and prints points in time on the command line. */
 public final class Times {
@@ -23,6 +25,29 @@ public final class Times {
     private static final Pattern POSIX_GMT = Pattern.compile("GMT([-+])(0?[0-9]|1[0-4])(?::([0-5][0-9]))?");
 
     private Times() {}
+
+    /** Converts an argument to a point in time. */
+    public static final class Converter implements ITypeConverter<Instant> {
+        @Override
+        public Instant convert(String text) {
+            return Times.convert(text, "a time").toInstant();
+        }
+    }
+
+    /** Parses an argument in the local time zone. {@code expected} describes the valid arguments, and ends with "a time". */
+    static ZonedDateTime convert(String text, String expected) {
+        ZonedDateTime time;
+        try {
+            time = parse(text, ZonedDateTime.now(localZone()));
+        } catch (IllegalArgumentException ambiguous) {
+            throw new TypeConversionException(ambiguous.getMessage());
+        }
+        if (time == null) {
+            throw new TypeConversionException(
+                    "expected " + expected + " such as 2026-12-26T14:00, 14:00 or 15m, not '" + text + "'");
+        }
+        return time;
+    }
 
     static ZoneId localZone() {
         return localZone(System.getenv().getOrDefault("TZ", ""));

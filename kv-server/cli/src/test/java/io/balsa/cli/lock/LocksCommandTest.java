@@ -3,6 +3,7 @@ package io.balsa.cli.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.cli.Terminal;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -97,6 +98,43 @@ final class LocksCommandTest {
         assertThat(history(200, body, "json")).isZero();
         assertThat(terminal.out().lines()).containsExactly(body);
         assertThat(history(200, body.replaceAll("\\[.*]", "[]"), "json")).isEqualTo(1);
+    }
+
+    private int prefixHistory(String... options) {
+        String page = """
+                {"server":"n2","completeSince":"2026-06-15T10:00:00Z","holders":[%s],"more":true,"cursor":"c"}""";
+        String hold = """
+                {"name":"p/%d","fence":57,"value":"a","state":"expired"}""";
+        terminal.clear();
+        terminal.respondOnce("{\"items\":[],\"more\":false}");
+        terminal.respondOnce(page.formatted(hold.formatted(1)));
+        terminal.respond(200, page.formatted(hold.formatted(2) + "," + hold.formatted(3)));
+        return terminal.run(Stream.concat(Stream.of("locks", "--prefix", "p", "--history"), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void historyOfAPrefixNamesTheLocksAndFollowsPagesToTheLimit() {
+        assertThat(prefixHistory("--limit", "2", "--until", "2026-06-15T14:00+02:00"))
+                .isZero();
+        assertThat(terminal.out().lines().map(line -> line.split(" ")[0]))
+                .containsExactly("NAME", "p/1", "p/2", "Recorded");
+        assertThat(terminal.requests().getLast())
+                .matches("GET /v1/lock-history\\?prefix=p&until=2026-06-15T12.*Z&cursor=c ");
+        assertThat(terminal.err()).isEmpty();
+
+        assertThat(prefixHistory("-o", "json")).isZero();
+        assertThat(terminal.out()).startsWith("{\"server\":\"n2\"").contains("[{\"name\":\"p/1\",\"fence\":57,");
+        assertThat(terminal.err()).contains("showing the latest 100 holders");
+    }
+
+    @Test
+    void untilAndLimitNeedTheHistoryOfAPrefix() {
+        assertThat(terminal.run("locks", "job", "--history", "--until", "5m")).isEqualTo(2);
+        assertThat(terminal.run("locks", "--prefix", "p", "--limit", "5")).isEqualTo(2);
+        assertThat(terminal.err()).contains("--until and --limit require --history and --prefix");
+        assertThat(terminal.run("locks", "--prefix", "p", "--history", "--limit", "0"))
+                .isEqualTo(2);
     }
 
     @Test

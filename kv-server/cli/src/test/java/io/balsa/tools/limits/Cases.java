@@ -157,6 +157,7 @@ public final class Cases {
                 Case.of("POST /v1/step-down", "wrong token", "/v1/step-down?name=crowded&fence=1")
                         .expecting("4.. fence_lost"),
                 Case.of("GET /v1/lock-history", "", "/v1/lock-history?name=crowded"),
+                Case.of("GET /v1/lock-history", "all locks", "/v1/lock-history?prefix="),
                 Case.of("GET /v1/locks", "", "/v1/locks?limit=1000").as(LARGE_RESPONSE),
                 Case.of("DELETE /v1/locks/{name}", "wrong token", "/v1/locks/crowded?fence=1")
                         .expecting("4.. fence_lost"));

@@ -17,9 +17,7 @@ import io.balsa.port.http.support.HistoryProblems;
 import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.support.RevisionParameter;
 import io.balsa.port.http.support.RoutePermission;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 
 /** {@code /v1/history/revision}: finds the revision that was current at a time, or the time of a revision. */
 public final class TimeService implements Service {
@@ -42,25 +40,18 @@ public final class TimeService implements Service {
     }
 
     private void find(Exchange exchange) {
-        String time = exchange.parameters().word(TIME);
+        boolean hasTime = exchange.parameters().has(TIME);
         long revision = RevisionParameter.of(exchange.parameters());
-        if (time != null && revision != RevisionParameter.ABSENT) {
+        if (hasTime && revision != RevisionParameter.ABSENT) {
             throw new Refused(Problem.badRequest("specify either 'time' or 'revision', not both"));
         }
-        Query query = time != null
-                ? new Query.RevisionAt(pastMillis(time))
+        Query query = hasTime
+                ? new Query.RevisionAt(requirePast(exchange.parameters().epochMillis(TIME, 0)))
                 : new Query.TimeOf(revision == RevisionParameter.ABSENT ? Query.At.NOW : revision);
         gateway.read(exchange, query, (asked, same, result) -> respond(exchange, result));
     }
 
-    private static long pastMillis(String text) {
-        long millis;
-        try {
-            millis = OffsetDateTime.parse(text).toInstant().toEpochMilli();
-        } catch (DateTimeException | ArithmeticException malformed) {
-            throw new Refused(Problem.badRequest("the parameter 'time' must be an RFC 3339 time such as"
-                    + " 2026-12-26T14:00:00Z, with + encoded as %2B, not '" + text + "'"));
-        }
+    private static long requirePast(long millis) {
         long now = System.currentTimeMillis();
         if (millis > now + CLOCK_TOLERANCE_MILLIS) {
             throw new Refused(HistoryProblems.futureTime(Instant.ofEpochMilli(now)));

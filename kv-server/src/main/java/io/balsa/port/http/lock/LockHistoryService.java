@@ -4,11 +4,9 @@ import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
-import io.balsa.kv.ReleaseReason;
 import io.balsa.node.Consistency;
 import io.balsa.node.ReadResult;
 import io.balsa.port.http.server.Exchange;
-import io.balsa.port.http.server.JsonBuffer;
 import io.balsa.port.http.server.Parameter;
 import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
@@ -20,13 +18,11 @@ import io.balsa.port.http.support.NodeGateway;
 import io.balsa.port.http.support.RoutePermission;
 import io.balsa.report.locks.Hold;
 import io.balsa.report.locks.LockHistory;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/lock-history}: the recent holders of a lock, as this server has recorded them. */
+/** {@code /v1/lock-history}: the recent holders of a lock or a prefix, as this server has recorded them. */
 public final class LockHistoryService implements Service {
     static final Parameter NAME = new Parameter("name");
 
@@ -42,11 +38,20 @@ public final class LockHistoryService implements Service {
     public void register(Routes routes) {
         routes.get("/v1/lock-history", this::get)
                 .requires(RoutePermission.READ_LOCK)
-                .parameters(NAME, CommonParameters.CONSISTENCY, CommonParameters.TIMEOUT);
+                .parameters(NAME, CommonParameters.CONSISTENCY, CommonParameters.TIMEOUT)
+                .parameters(LockService.PREFIX, HistoryListing.UNTIL, CommonParameters.LIMIT, LockService.CURSOR);
     }
 
-    /** Reads the lock first, which checks the caller's permission and waits until this server is up to date. */
     private void get(Exchange exchange) {
+        if (exchange.parameters().has(LockService.PREFIX)) {
+            LockService.refuse(exchange, NAME, "with 'prefix'");
+            new HistoryListing(gateway, history, exchange).start();
+            return;
+        }
+        for (Parameter paging : List.of(HistoryListing.UNTIL, CommonParameters.LIMIT, LockService.CURSOR)) {
+            LockService.refuse(exchange, paging, "without 'prefix'");
+        }
+        // Reading the lock checks the caller's permission, and waits until this server is up to date.
         gateway.read(exchange, new Query.Lock(name(exchange), 0), this::found);
     }
 
@@ -103,39 +108,14 @@ public final class LockHistoryService implements Service {
         exchange.response().sendObject(200, json -> {
             json.textField("name", name.toBytes());
             json.field("server", gateway.responses.node.status().id().toString());
-            time(json, "completeSince", view.completeSinceMillis());
+            HoldJson.time(json, "completeSince", view.completeSinceMillis());
             json.beginArray("holders");
             for (Hold hold : view.holds()) {
                 json.beginObject();
-                json.field("fence", hold.fence());
-                json.textField("value", hold.value());
-                json.nullable("user", hold.user());
-                time(json, "start", hold.startMillis());
-                time(json, "end", hold.endMillis());
-                json.field("state", hold.state().name().toLowerCase(Locale.ROOT));
-                json.nullable("endedBy", hold.endedBy());
-                String askedBy = askedBy(hold, holder);
-                json.field("askedToStepDown", askedBy != null);
-                json.nullable("askedBy", askedBy == null || askedBy.isEmpty() ? null : askedBy);
-                ReleaseReason reported = hold.reported();
-                json.nullable(
-                        "reportedCause",
-                        reported == null ? null : reported.cause().apiName());
-                json.nullable("reportedText", reported == null ? null : reported.text());
+                HoldJson.fields(json, hold, holder);
                 json.endObject();
             }
             json.endArray();
         });
-    }
-
-    /** Falls back to the lock's state, because a server that caught up from a snapshot has not seen the request. */
-    private static @Nullable String askedBy(Hold hold, @Nullable Holder holder) {
-        return hold.askedBy() == null && holder != null && holder.fence() == hold.fence()
-                ? holder.askedBy()
-                : hold.askedBy();
-    }
-
-    private static void time(JsonBuffer json, String name, long millis) {
-        json.nullable(name, millis == Hold.UNKNOWN ? null : Instant.ofEpochMilli(millis));
     }
 }

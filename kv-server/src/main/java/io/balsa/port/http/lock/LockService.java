@@ -44,8 +44,8 @@ public final class LockService implements Service {
     /** Also ends that wait once all earlier entries have the same value. */
     private static final Parameter SHARED = new Parameter("shared");
 
-    private static final Parameter PREFIX = new Parameter("prefix");
-    private static final Parameter CURSOR = new Parameter("cursor");
+    static final Parameter PREFIX = new Parameter("prefix");
+    static final Parameter CURSOR = new Parameter("cursor");
 
     private static final int PAGE_ITEMS_DEFAULT = 100;
     private static final int PAGE_ITEMS_MAX = 1_000;
@@ -141,7 +141,7 @@ public final class LockService implements Service {
                 .start(waitMillis, parameters.flag(SHARED));
     }
 
-    private static void refuse(Exchange exchange, Parameter parameter, String when) {
+    static void refuse(Exchange exchange, Parameter parameter, String when) {
         if (exchange.parameters().has(parameter)) {
             throw new Refused(Problem.badRequest("the parameter '" + parameter.name() + "' cannot be used " + when));
         }
@@ -200,7 +200,7 @@ public final class LockService implements Service {
         gateway.read(exchange, new Query.Locks(range, after, limit, waiters), LockService::listed);
     }
 
-    private static KeyRange range(Parameters parameters) {
+    static KeyRange range(Parameters parameters) {
         byte[] prefix = parameters.bytes(PREFIX);
         return KeyRange.ofPrefix(
                 prefix == null || prefix.length == 0

@@ -2,6 +2,8 @@ package io.balsa.port.http.server;
 
 import io.balsa.base.text.Durations;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,6 +143,19 @@ public final class Parameters {
                     + "'");
         }
         return number;
+    }
+
+    /** Returns an RFC 3339 time in milliseconds since the epoch. */
+    public long epochMillis(Parameter parameter, long ifAbsent) {
+        String text = word(parameter);
+        try {
+            return text == null
+                    ? ifAbsent
+                    : OffsetDateTime.parse(text).toInstant().toEpochMilli();
+        } catch (DateTimeException | ArithmeticException malformed) {
+            throw bad("the parameter '" + parameter.name() + "' must be an RFC 3339 time such as"
+                    + " 2026-12-26T14:00:00Z, with + encoded as %2B, not '" + text + "'");
+        }
     }
 
     /** Returns a duration, such as {@code 500ms} or {@code 2s}, in milliseconds. */

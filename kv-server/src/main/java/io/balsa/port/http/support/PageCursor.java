@@ -114,7 +114,8 @@ public final class PageCursor {
         }
     }
 
-    private static Refused foreign() {
+    /** Returns the rejection of a cursor that is corrupt or belongs to another query. */
+    public static Refused foreign() {
         return new Refused(Problem.badRequest(
                 "the cursor is invalid or belongs to another query; restart the listing without a cursor"));
     }

@@ -154,6 +154,21 @@ class AccessContractTest {
     }
 
     @Test
+    void historyOfAPrefixNeedsThePermissionToListIt() {
+        role("single", "{\"grants\":[{\"key\":\"app/1\",\"rights\":[\"read\",\"lock\"]}]}");
+        user("single", "\"single\"");
+        for (String user : List.of("stranger", "nothing", "viewer", "writer", "single", "reader", "app", "operator")) {
+            for (String prefix : List.of("", "app", "app/", "app/1")) {
+                assertThat(as(user, "GET", "/v1/lock-history?prefix=" + prefix, null)
+                                .status())
+                        .as("%s, prefix '%s'", user, prefix)
+                        .isEqualTo(as(user, "GET", "/v1/locks?prefix=" + prefix, null)
+                                .status());
+            }
+        }
+    }
+
+    @Test
     void everyDocumentedRouteHasAPermission() {
         for (String template : server.document.templates()) {
             for (String method : server.document.methods(template)) {

@@ -10,6 +10,7 @@ import io.balsa.port.http.RawConnection;
 import io.balsa.port.http.TestServer;
 import io.balsa.port.http.TestServer.Response;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -322,6 +323,37 @@ class LockContractTest {
                 server.get("/v1/lock-history?name=why").json().path("holders").path(0);
         assertThat(hold.required("reportedCause").asString("null")).isEqualTo(cause);
         assertThat(hold.required("reportedText").asString("null")).isEqualTo(text);
+    }
+
+    @Test
+    void historyOfAPrefixIsPagedAndNoticesHoldsThatEndedInAGap() {
+        String history = "/v1/lock-history?prefix=moves/";
+        long lost = fence(acquire("moves/1"));
+        long held = fence(acquire("moves/2"));
+        server.node.recordsHolders(false);
+        release("moves/1", lost);
+        server.node.recordsHolders(true);
+        server.node.lockHistory.replaced();
+
+        JsonNode first = server.get(history + "&limit=1").json();
+        String cursor = "&cursor=" + first.path("cursor").asString();
+        JsonNode second = server.get(history + cursor).json();
+        assertThat(List.of(first, second))
+                .map(page -> page.findValuesAsString("name") + " " + page.findValuesAsString("state") + " "
+                        + page.path("more"))
+                .containsExactly("[moves/2] [held] true", "[moves/1] [unknown] false");
+        assertThat(server.get(history + "&until=2020-01-01T00:00:00Z").json().path("holders"))
+                .isEmpty();
+        for (String invalid : List.of(
+                history + "&name=a",
+                history + "&limit=101",
+                history + "&until=noon",
+                history + "1" + cursor,
+                "/v1/locks?prefix=moves/" + cursor,
+                "/v1/lock-history?name=a&limit=1")) {
+            assertThat(server.get(invalid).status()).as(invalid).isEqualTo(400);
+        }
+        release("moves/2", held);
     }
 
     @Test
