@@ -74,14 +74,14 @@ public final class Tour {
                         new TxnOperation().incr(new TxnOperationIncr().key("java/n").by(revision)),
                         new TxnOperation().delete(new TxnOperationDelete().prefix("java/bin")),
                         new TxnOperation()._list(new TxnOperationList().prefix("java/"))));
-        List<TxnResult> results = keys.txn(txn, null, null, null, null, null, null, null).getResults();
+        List<TxnResult> results = keys.txn(txn, null, null, null, null, null, null, null, null).getResults();
         expect(results.get(0).getVersion(), 2L);
         expect(results.get(1).getValue(), "new");
         expect(results.get(2), null);
         expect(results.get(3).getValue(), revision);
         expect(results.get(4).getDeleted(), 1L);
         expect(results.get(5).getItems().size(), 2);
-        expect(keys.txn(txn, null, null, null, null, null, null, null).getSucceeded(), false);
+        expect(keys.txn(txn, null, null, null, null, null, null, null, null).getSucceeded(), false);
 
         BatchGet get = new BatchGet().op(BatchGet.OpEnum.GET).key(KEY);
         Batch batch = new Batch().addOperationsItem(new BatchOperationsInner(get));
@@ -94,7 +94,7 @@ public final class Tour {
         long fence = locks.acquireLock("java", request, null, null, null, null, null, null, null).getFence();
         expectStatus(409, () -> locks.acquireLock("java", request, null, null, null, null, null, null, null));
         long waiter = locks.acquireLock("java", request, null, "true", null, null, null, null, null).getLease();
-        expect(new LeasesApi(client).keepLeaseAlive(fence, null, null, null, null, null).getLease(), fence);
+        expect(new LeasesApi(client).keepLeaseAlive(fence, null, null, null, null, null, null).getLease(), fence);
         put("java/fenced", new byte[1], "java=" + fence);
         locks.releaseLock("java", fence, null, null, null, null, null);
         expect(locks.getLock("java", null, null, null, null, null, null, null, null).getFence(), waiter);
@@ -109,7 +109,7 @@ public final class Tour {
     }
 
     private long put(String key, byte[] value, String fence) throws ApiException {
-        return keys.putKey(key, "true", null, null, null, null, null, null, null, null, null, fence, null, null, value).getModRevision();
+        return keys.putKey(key, "true", null, null, null, null, null, null, null, null, null, fence, null, null, null, value).getModRevision();
     }
 
     private KeyValue get(String key) throws ApiException {

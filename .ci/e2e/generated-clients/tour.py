@@ -74,6 +74,21 @@ def lock(client):
     expect_status(409, lambda: keys.put_key("py/fenced", body=b"y", if_fence=f"py={fence}"))
 
 
+def elect(client):
+    """Follows the steps of the manual's election."""
+    locks, leases = balsa.LocksApi(client), balsa.LeasesApi(client)
+    cluster = locks.list_locks_with_http_info().headers["Raft-Cluster"]
+    expect_status(404, lambda: locks.list_locks(name="py/leader"))
+    request = balsa.AcquireLockRequest(ttl="10m", value="me")
+    first = locks.acquire_lock_by_query("py/leader", request, queue="true", raft_cluster=cluster).fence
+    second = locks.acquire_lock_by_query("py/leader", request, queue="true", raft_cluster=cluster).lease
+    expect_status(421, lambda: leases.keep_lease_alive(first, raft_cluster="00000000-0000-0000-0000-000000000000"))
+    leases.end_lease_by_post(first, "DELETE", raft_cluster=cluster)
+    expect(locks.list_locks(name="py/leader", place=second, wait="30s", raft_cluster=cluster).fence, second)
+    expect([hold.fence for hold in locks.get_lock_history(name="py/leader").holders], [second, first])
+    expect({hold.name for hold in locks.get_lock_history(prefix="py/").holders}, {"py/leader"})
+
+
 def administer(client):
     draft = balsa.RoleDraft(grants=[balsa.Grant(prefix="py/", rights=["read"])])
     expect(balsa.AccessApi(client).put_role("py", draft).grants[0].prefix, "py/")
@@ -89,6 +104,7 @@ def main(url, token, first_revision):
     keys = balsa.KeysApi(client)
     transact(keys, put_get_and_list(keys, int(first_revision)))
     lock(client)
+    elect(client)
     administer(client)
 
 

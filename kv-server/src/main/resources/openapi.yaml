@@ -120,6 +120,7 @@ paths:
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
@@ -171,6 +172,7 @@ paths:
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       responses:
         '200':
           $ref: '#/components/responses/Deleted'
@@ -215,6 +217,7 @@ paths:
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
@@ -331,6 +334,7 @@ paths:
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
@@ -390,6 +394,7 @@ paths:
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       responses:
         '200':
           $ref: '#/components/responses/Deleted'
@@ -432,6 +437,7 @@ paths:
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       requestBody:
         description: The value, at most 1 MiB. Its content type is ignored.
         content:
@@ -491,6 +497,7 @@ paths:
         - $ref: '#/components/parameters/ifFence'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       requestBody:
         description: The transaction, at most 1.5 MiB with up to 128 entries per list. The content type is ignored.
         required: true
@@ -674,6 +681,45 @@ paths:
           $ref: '#/components/responses/Problem'
         default:
           $ref: '#/components/responses/Problem'
+    post:
+      operationId: endLeaseByPost
+      tags: [leases]
+      summary: Revoke a lease with a request that proxies do not repeat
+      description: Equivalent to `DELETE /v1/leases/{id}`.
+      parameters:
+        - $ref: '#/components/parameters/leaseInPath'
+        - {name: method, in: query, required: true, description: The method that this request stands for., schema: {type: string, enum: [DELETE]}}
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
+      responses:
+        '200':
+          $ref: '#/components/responses/Deleted'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '404':
+          $ref: '#/components/responses/Problem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '422':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '501':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
   /v1/leases/{id}/keepalive:
     post:
       operationId: keepLeaseAlive
@@ -691,6 +737,7 @@ paths:
         - $ref: '#/components/parameters/idempotencySince'
         - $ref: '#/components/parameters/forward'
         - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       responses:
         '200':
           $ref: '#/components/responses/Lease'
@@ -761,13 +808,7 @@ paths:
         required: true
         content:
           application/json:
-            schema:
-              type: object
-              additionalProperties: false
-              required: [ttl]
-              properties:
-                ttl: {$ref: '#/components/schemas/Ttl'}
-                value: {description: "Holder information that other clients can read, such as an address. At most 1,024 bytes.", type: [string, 'null']}
+            schema: {$ref: '#/components/schemas/AcquireLockRequest'}
       responses:
         '201':
           $ref: '#/components/responses/Held'
@@ -886,6 +927,7 @@ paths:
       operationId: listLocks
       tags: [locks]
       summary: List the locks that are held
+      description: With the `name` parameter, this route behaves like `GET /v1/locks/{name}` and accepts the same parameters and headers.
       parameters:
         - $ref: '#/components/parameters/lockPrefix'
         - $ref: '#/components/parameters/lockQueueShown'
@@ -893,12 +935,23 @@ paths:
         - $ref: '#/components/parameters/cursor'
         - $ref: '#/components/parameters/consistency'
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/lockInQueryOptional'
+        - $ref: '#/components/parameters/place'
+        - $ref: '#/components/parameters/shared'
+        - $ref: '#/components/parameters/lockWait'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
       responses:
         '200':
           $ref: '#/components/responses/Holders'
         '307':
           $ref: '#/components/responses/NotLeader'
         '400':
+          $ref: '#/components/responses/Problem'
+        '404':
+          $ref: '#/components/responses/ReadProblem'
+        '409':
           $ref: '#/components/responses/Problem'
         '413':
           $ref: '#/components/responses/Problem'
@@ -909,6 +962,57 @@ paths:
         '503':
           $ref: '#/components/responses/Unavailable'
         '504':
+          $ref: '#/components/responses/Problem'
+        default:
+          $ref: '#/components/responses/Problem'
+    post:
+      operationId: acquireLockByQuery
+      tags: [locks]
+      summary: Acquire a lock whose name is in the query
+      description: Equivalent to `POST /v1/locks/{name}`, for clients and proxies that normalize paths.
+      parameters:
+        - $ref: '#/components/parameters/lockInQuery'
+        - $ref: '#/components/parameters/lockWait'
+        - $ref: '#/components/parameters/lockQueue'
+        - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/idempotencyKey'
+        - $ref: '#/components/parameters/idempotencySince'
+        - $ref: '#/components/parameters/forward'
+        - $ref: '#/components/parameters/raftForward'
+        - $ref: '#/components/parameters/raftCluster'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AcquireLockRequest'}
+      responses:
+        '201':
+          $ref: '#/components/responses/Held'
+        '202':
+          $ref: '#/components/responses/Queued'
+        '307':
+          $ref: '#/components/responses/NotLeader'
+        '400':
+          $ref: '#/components/responses/Problem'
+        '404':
+          $ref: '#/components/responses/Problem'
+        '409':
+          $ref: '#/components/responses/Problem'
+        '413':
+          $ref: '#/components/responses/Problem'
+        '422':
+          $ref: '#/components/responses/Problem'
+        '429':
+          $ref: '#/components/responses/Busy'
+        '500':
+          $ref: '#/components/responses/Problem'
+        '501':
+          $ref: '#/components/responses/Problem'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '504':
+          $ref: '#/components/responses/Problem'
+        '507':
           $ref: '#/components/responses/Problem'
         default:
           $ref: '#/components/responses/Problem'
@@ -2352,6 +2456,11 @@ components:
       in: header
       description: The same as the parameter `forward`, which takes precedence.
       schema: {type: string, enum: ['true', 'false']}
+    raftCluster:
+      name: Raft-Cluster
+      in: header
+      description: The expected cluster's UUID, from an earlier response. A server of another cluster rejects the request with 421 `wrong_cluster`.
+      schema: {type: string}
     place:
       name: place
       in: query
@@ -2805,7 +2914,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Holder'}
     Holders:
-      description: A page of locks and their holders.
+      description: A page of locks and their holders, or a single lock (with `name`).
       headers:
         Cache-Control: {$ref: '#/components/headers/No-Cache'}
         Raft-Node: {$ref: '#/components/headers/Raft-Node'}
@@ -3503,25 +3612,44 @@ components:
           description: |
             The waiters in queue order, if `queue` was requested. Up to 1,000 are returned, or 10 per lock when listing locks.
           type: array
-          items:
-            type: object
-            additionalProperties: false
-            required: [lease, value, ttlMillis, remainingMillis]
-            properties:
-              lease: {description: The lease ID of the queue entry. It becomes the fencing token when the lock is acquired., type: integer, format: int64, minimum: 1}
-              value: {description: The value that the waiter supplied when it requested the lock., type: string}
-              ttlMillis: {type: integer, format: int64, minimum: 1000}
-              remainingMillis: {description: The time until the queue entry expires unless it is renewed., type: integer, format: int64, minimum: 1}
+          items: {$ref: '#/components/schemas/Waiter'}
         queueIsLonger: {description: True if the list of waiters is truncated. Present only if `queue` was requested., type: boolean}
+    AcquireLockRequest:
+      type: object
+      additionalProperties: false
+      required: [ttl]
+      properties:
+        ttl: {$ref: '#/components/schemas/Ttl'}
+        value: {description: "Holder information that other clients can read, such as an address. At most 1,024 bytes.", type: [string, 'null']}
+    Waiter:
+      type: object
+      additionalProperties: false
+      required: [lease, value, ttlMillis, remainingMillis]
+      properties:
+        lease: {description: The lease ID of the queue entry. It becomes the fencing token when the lock is acquired., type: integer, format: int64, minimum: 1}
+        value: {description: The value that the waiter supplied when it requested the lock., type: string}
+        ttlMillis: {type: integer, format: int64, minimum: 1000}
+        remainingMillis: {description: The time until the queue entry expires unless it is renewed., type: integer, format: int64, minimum: 1}
     Holders:
       type: object
       additionalProperties: false
-      required: [items, more, revision]
+      description: A page of locks, or the fields of a `Holder` with the parameter `name`.
+      minProperties: 3
+      dependentRequired:
+        items: [more, revision]
+        name: [fence, value, ttlMillis, remainingMillis]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Holder'}}
         more: {type: boolean}
         cursor: {type: string}
         revision: {$ref: '#/components/schemas/Revision'}
+        name: {type: string, minLength: 1}
+        fence: {type: integer, format: int64, minimum: 1}
+        value: {type: string}
+        ttlMillis: {type: integer, format: int64, minimum: 1000}
+        remainingMillis: {type: integer, format: int64, minimum: 1}
+        queue: {type: array, items: {$ref: '#/components/schemas/Waiter'}}
+        queueIsLonger: {type: boolean}
     StepDown:
       type: object
       additionalProperties: false

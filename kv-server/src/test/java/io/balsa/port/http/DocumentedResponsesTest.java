@@ -47,6 +47,7 @@ class DocumentedResponsesTest {
         historyAnswers();
         leaseAnswers();
         lockAnswers();
+        electionByQueryAnswers();
         accessAnswers();
         backupAnswers();
         adminAnswers();
@@ -244,6 +245,37 @@ class DocumentedResponsesTest {
             server.send("POST", lock, ttl, "Idempotency-Key", "late", "Idempotency-Since", "0");
             server.send("POST", stepDown, none, "Idempotency-Key", "late", "Idempotency-Since", "0");
             server.delete(held, "Idempotency-Key", "late", "Idempotency-Since", "0");
+        };
+        server.node.loseOutcomes(Uncertainty.KEY_FORGOTTEN);
+        all.run();
+        server.node.heal();
+        whenTheNodeDoesNotServe(all);
+    }
+
+    /** Produces the responses of the forms that are safe behind a proxy. */
+    private static void electionByQueryAnswers() {
+        byte[] ttl = utf8("{\"ttl\":\"30s\"}");
+        String lock = "/v1/locks?name=query";
+        server.get(lock);
+        String resign = "/v1/leases/"
+                + server.send("POST", lock, ttl, "Idempotency-Key", "query")
+                        .json()
+                        .path("fence") + "?method=DELETE";
+        server.send("POST", lock, ttl);
+        server.get(lock + "&place="
+                + server.send("POST", lock + "&queue", ttl).json().path("lease"));
+        server.get(lock + "&queue");
+        server.send("POST", lock, utf8("{}"));
+        server.send("POST", lock + "l".repeat(256), ttl);
+        server.send("POST", lock + "2", ttl, "Idempotency-Key", "query");
+        server.send("POST", resign, null, "Idempotency-Key", "query");
+        server.send("POST", resign + "&x", null);
+        server.send("POST", resign, null);
+        server.send("POST", resign, null);
+        server.send("POST", lock, ttl, "Idempotency-Key", "query");
+        Runnable all = () -> {
+            server.send("POST", lock, ttl, "Idempotency-Key", "late", "Idempotency-Since", "0");
+            server.send("POST", resign, null, "Idempotency-Key", "late", "Idempotency-Since", "0");
         };
         server.node.loseOutcomes(Uncertainty.KEY_FORGOTTEN);
         all.run();

@@ -155,6 +155,16 @@ public final class OpenApiDocument {
         return methods;
     }
 
+    /** Returns the names of the parameters and request headers that an operation declares. */
+    List<String> parameters(String method, String template) {
+        JsonNode operation = ROOT.path("paths").path(template).path(method.toLowerCase(Locale.ROOT));
+        return operation
+                .path("parameters")
+                .valueStream()
+                .map(parameter -> resolve(parameter).path("name").asString())
+                .toList();
+    }
+
     public Set<String> templates() {
         Set<String> templates = new TreeSet<>();
         ROOT.path("paths").propertyNames().forEach(templates::add);

@@ -46,6 +46,9 @@ class OperationContractTest {
             if (target.equals("/v1/kv")) {
                 documented.removeAll(Set.of("PUT", "POST")); // Only with ?key=.
             }
+            if (Set.of("/v1/locks", "/v1/leases/{id}").contains(template)) {
+                documented.remove("POST"); // Only with ?name= or ?method=.
+            }
             if (documented.contains("GET")) {
                 documented.add("HEAD");
             }

@@ -26,27 +26,18 @@ final class JoinGuardTest {
     private static final Pattern LOCAL = Pattern.compile(
             "GET (/v1/(status|access|limits|cluster.*)|/livez|/readyz|/metrics|/version|/|/ui.*|/openapi.yaml)");
 
-    private static final Map<String, String> BODIES = Map.of(
-            "POST /v1/txn",
-            "{\"then\":[{\"get\":{\"key\":\"k\"}}]}",
-            "POST /v1/batch",
-            "{\"operations\":[{\"op\":\"get\",\"key\":\"k\"}]}",
-            "POST /v1/leases",
-            "{\"ttl\":\"30s\"}",
-            "POST /v1/locks/{name}",
-            "{\"ttl\":\"30s\"}",
-            "POST /v1/cluster/members",
-            "{\"id\":\"n2\",\"raftAddress\":\"OWN_ADDRESS\"}",
-            "PUT /v1/users/{name}",
-            "{\"roles\":[]}",
-            "PUT /v1/access",
-            "{\"enabled\":true}",
-            "PUT /v1/history",
-            "{\"enabled\":true}",
-            "POST /v1/history/advance",
-            "{\"revision\":1}",
-            "POST /v1/history/compact",
-            "{\"revision\":\"now\"}");
+    private static final Map<String, String> BODIES = Map.ofEntries(
+            Map.entry("POST /v1/txn", "{\"then\":[{\"get\":{\"key\":\"k\"}}]}"),
+            Map.entry("POST /v1/batch", "{\"operations\":[{\"op\":\"get\",\"key\":\"k\"}]}"),
+            Map.entry("POST /v1/leases", "{\"ttl\":\"30s\"}"),
+            Map.entry("POST /v1/locks", "{\"ttl\":\"30s\"}"),
+            Map.entry("POST /v1/locks/{name}", "{\"ttl\":\"30s\"}"),
+            Map.entry("POST /v1/cluster/members", "{\"id\":\"n2\",\"raftAddress\":\"OWN_ADDRESS\"}"),
+            Map.entry("PUT /v1/users/{name}", "{\"roles\":[]}"),
+            Map.entry("PUT /v1/access", "{\"enabled\":true}"),
+            Map.entry("PUT /v1/history", "{\"enabled\":true}"),
+            Map.entry("POST /v1/history/advance", "{\"revision\":1}"),
+            Map.entry("POST /v1/history/compact", "{\"revision\":\"now\"}"));
 
     private static final Map<String, String> PARAMETERS = Map.of(
             "PUT /v1/kv", "key=k",
@@ -54,6 +45,8 @@ final class JoinGuardTest {
             "POST /v1/kv/{key}", "append",
             "DELETE /v1/kv", "prefix=k",
             "GET /v1/versions", "key=k",
+            "POST /v1/locks", "name=k",
+            "POST /v1/leases/{id}", "method=DELETE",
             "POST /v1/step-down", "name=k&fence=1",
             "GET /v1/lock-history", "name=k",
             "DELETE /v1/locks/{name}", "fence=1");
