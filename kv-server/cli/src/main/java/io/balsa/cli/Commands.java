@@ -31,6 +31,9 @@ import io.balsa.cli.lock.ElectCommand;
 import io.balsa.cli.lock.LockCommand;
 import io.balsa.cli.lock.LocksCommand;
 import io.balsa.cli.lock.StepDownCommand;
+import io.balsa.cli.partition.DrainCommand;
+import io.balsa.cli.partition.PartitionsCommand;
+import io.balsa.cli.partition.UndrainCommand;
 import io.balsa.cli.transfer.ExportCommand;
 import io.balsa.cli.transfer.ImportCommand;
 import io.balsa.cli.verify.VerifyCommand;
@@ -66,13 +69,16 @@ final class Commands {
                         entry("txn", TxnCommand.class),
                         entry("watch", WatchCommand.class)));
         group(
-                "Locks, leader election and leases",
+                "Locks, leader election, leases and partitions",
                 List.of(
                         entry("lock", LockCommand.class),
                         entry("elect", ElectCommand.class),
                         entry("step-down", StepDownCommand.class),
                         entry("locks", LocksCommand.class),
-                        entry("lease", LeaseCommand.class)));
+                        entry("lease", LeaseCommand.class),
+                        entry("partitions", PartitionsCommand.class),
+                        entry("drain", DrainCommand.class),
+                        entry("undrain", UndrainCommand.class)));
         group("Configuration files", List.of(entry("push", PushCommand.class), entry("pull", PullCommand.class)));
         group(
                 "History",

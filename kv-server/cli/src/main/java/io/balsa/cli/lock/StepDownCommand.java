@@ -1,6 +1,7 @@
 package io.balsa.cli.lock;
 
 import io.balsa.cli.lease.LeaseCommand;
+import io.balsa.cli.partition.DrainCommand;
 import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
@@ -9,6 +10,7 @@ import io.balsa.client.CallOption;
 import io.balsa.client.Consistency;
 import io.balsa.client.DistributedLock;
 import io.balsa.client.Holder;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.UnknownOutcomeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,6 +76,14 @@ public final class StepDownCommand extends ClientCommand {
         } catch (UnknownOutcomeException unknown) {
             report("to retry without affecting a successor, add --fence " + asked);
             throw unknown;
+        } catch (NotAppliedException refused) {
+            if (refused.code().equals("no_waiter")) {
+                DrainCommand.toMove(holder, line())
+                        .ifPresent(drain ->
+                                report("only the assigned worker waits for a partition. To move it, drain its worker: "
+                                        + drain));
+            }
+            throw refused;
         }
     }
 

@@ -117,7 +117,7 @@ final class LocksCommandTest {
     void historyOfAPrefixNamesTheLocksAndFollowsPagesToTheLimit() {
         assertThat(prefixHistory("--limit", "2", "--until", "2026-06-15T14:00+02:00"))
                 .isZero();
-        assertThat(terminal.out().lines().map(line -> line.split(" ")[0]))
+        assertThat(terminal.out().lines().map(line -> line.split(" ", 2)[0]))
                 .containsExactly("NAME", "p/1", "p/2", "Recorded");
         assertThat(terminal.requests().getLast())
                 .matches("GET /v1/lock-history\\?prefix=p&until=2026-06-15T12.*Z&cursor=c ");
