@@ -132,6 +132,8 @@ interface Place {
 }
 
 interface Hold {
+  /** Present in the history of a prefix. */
+  name?: string;
   fence: number;
   value: string;
   user: string | null;
@@ -149,6 +151,7 @@ interface LockHistory {
   server: string;
   completeSince: string;
   holders: Hold[];
+  cursor?: string;
 }
 
 interface HeldLock {

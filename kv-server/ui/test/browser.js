@@ -105,3 +105,13 @@ export async function fitsItsWidth(page) {
   const { wide, room } = await page.evaluate(() => ({ wide: document.documentElement.scrollWidth, room: innerWidth }));
   assert(wide <= room, `the page is ${wide} px wide on a screen of ${room} px`);
 }
+
+/**
+ * Clicks a confirmation button once it accepts input.
+ *
+ * @param {import('playwright-core').Page} page
+ * @param {string} name
+ */
+export async function confirm(page, name) {
+  await page.getByRole('button', { name, exact: true, disabled: false }).click();
+}

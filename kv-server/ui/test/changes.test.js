@@ -170,6 +170,31 @@ test('a key that ends in a slash has a name', async () => {
   await close();
 });
 
+test('groups, drains and step-downs follow the permissions', async () => {
+  await operate('PUT', '/v1/kv/partitions/mail/group/drained/a', 'x');
+  await operate('PUT', '/v1/kv/partitions/secret/group/drained/a', 'x');
+  await operate('POST', '/v1/locks?name=partitions/mail/cleanup', { ttl: '10m', value: 'host-2' });
+  const token = await createUser('eve');
+  const allow = (/** @type {string[]} */ ...rights) => operate('PUT', '/v1/roles/eve', { grants: [{ prefix: 'partitions/mail/', rights }] });
+  await allow('read');
+  const { page, button, close } = await signIn(token, 'partitions');
+  await page.getByText('1 group of workers. Only groups that you have permission to view are shown.').waitFor();
+  await page.getByRole('link', { name: 'mail' }).click();
+  await page.getByText('absent, drained').waitFor();
+  assert.equal(await button('End drain').count(), 0);
+  await allow('read', 'write');
+  await button('End drain').waitFor();
+  await page.goto(`${UI}#locks`);
+  await page.getByText('host-2').waitFor();
+  assert.equal(await button('Ask to step down').count(), 0);
+  for (const view of ['partitions?group=secret', 'locks?history=partitions/']) {
+    await page.goto(`${UI}#${view}`);
+    await page.getByText('You do not have permission to view').waitFor();
+    await requestsNoData(page);
+  }
+  await close();
+});
+
 test('a long queue shows its total', async () => {
   for (let i = 0; i <= 13; i++) {
     await operate('POST', '/v1/locks?name=crowded&queue', { ttl: '10m' });

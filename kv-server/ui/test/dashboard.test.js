@@ -10,11 +10,13 @@ import { checkFailedPreVote } from './failed-pre-vote.js';
 import { checkCommands, checkFindings } from './findings.js';
 import { checkHiddenPage } from './hidden-page.js';
 import { checkLockHistory } from './lock-history.js';
+import { checkLockPages, checkPrefixHistory, checkStepDown } from './lock-list.js';
 import { checkFailedRequests, checkOutdatedData } from './outdated-data.js';
 import { checkScrolling } from './scrolling.js';
 import { checkServerTable } from './server-table.js';
 import { checkUnsavedEdits } from './unsaved-edits.js';
 import { checkVersions } from './versions.js';
+import { checkDrains, checkShares } from './worker-groups.js';
 
 const NASTY = '<img src=x onerror="alert(1)"><script>alert(2)</script>';
 /** Contains no slash, because the key list would show the part before a slash as a folder. */
@@ -178,6 +180,16 @@ test('what users stored stays text, and bytes are shown as bytes', async () => {
 });
 
 test('the timeline of a lock shows how each holder ended', () => checkLockHistory(follower));
+
+test('a long list of locks has pages, a total and a count for each holder', () => checkLockPages(follower));
+
+test('the history of a prefix has pages, and begins at a chosen time', () => checkPrefixHistory(follower));
+
+test('a step-down affects only the holder that the user saw', () => checkStepDown(follower));
+
+test('a group shows its workers, their shares and its unsettled partitions', () => checkShares(follower));
+
+test('a worker is drained, and the last one only after a warning', () => checkDrains(follower));
 
 test('all of it works by keyboard', async () => {
   const { page, picture, close } = await open(`${urlOf(follower)}/ui/`);

@@ -139,21 +139,32 @@ async function bodyOf(response) {
 }
 
 /**
- * Sends a write. The server that served this page forwards it to the leader.
+ * Writes a key. Sends a POST with the real method as a parameter, because a proxy may retry a PUT or DELETE.
  *
  * @param {'PUT' | 'DELETE'} method
  * @param {Parameters} parameters
  * @param {Record<string, string>} headers
  * @param {BodyInit} [body]
+ */
+export function write(method, parameters, headers, body) {
+  return post('v1/kv', { ...parameters, method }, headers, body);
+}
+
+/**
+ * Sends a write. The server that served this page forwards it to the leader.
+ *
+ * @param {string} path
+ * @param {Parameters} parameters
+ * @param {Record<string, string>} [headers]
+ * @param {BodyInit} [body]
  * @returns {Promise<any>}
  */
-export async function write(method, parameters, headers, body) {
+export async function post(path, parameters, headers, body) {
   const signal = AbortSignal.timeout(SILENCE_MILLIS_MAX);
   // A browser resends even a POST if a reused connection breaks. Without this key, the write would conflict with itself.
   const id = crypto.getRandomValues(new Uint32Array(4)).join('-');
-  // Sends a POST with the real method as a parameter, because a proxy may retry a PUT or DELETE. Another site cannot send this
-  // content type without a CORS preflight, so the server accepts the request as same-origin even if a proxy changes the Host
-  // header.
+  // Another site cannot send this content type without a CORS preflight, so the server accepts the request as same-origin even if
+  // a proxy changes the Host header.
   const request = { method: 'POST', headers: { ...headers, ...clusterHeader(), 'Idempotency-Key': id, 'Content-Type': 'application/octet-stream' }, body: body ?? null, signal };
-  return bodyOf(await send('v1/kv', { ...parameters, forward: true, method }, request));
+  return bodyOf(await send(path, { ...parameters, forward: true }, request));
 }

@@ -118,3 +118,14 @@ export function counted(many, one, others = `${one}s`) {
 export function list(names, word = 'and') {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} ${word} ${names.at(-1)}`;
 }
+
+/**
+ * Formats ascending numbers, such as `0–3, 7`.
+ *
+ * @param {number[]} numbers
+ */
+export function ranges(numbers) {
+  const starts = numbers.filter((value, i) => numbers[i - 1] !== value - 1);
+  const ends = numbers.filter((value, i) => numbers[i + 1] !== value + 1);
+  return starts.map((start, i) => (start === ends[i] ? start : `${start}–${ends[i]}`)).join(', ');
+}

@@ -5,7 +5,7 @@
 import { el } from './dom.js';
 
 const HELP = [
-  ['1 2 3', 'Go to Cluster, Keys or Locks'],
+  ['1 2 3 4', 'Go to Cluster, Keys, Locks or Partitions'],
   ['/', 'Filter keys or locks by prefix'],
   ['↓ ↑ or j k', 'Select the next or previous entry; press Enter to open it'],
   ['n', 'Open or create a key'],

@@ -1,9 +1,10 @@
-/** A lock's recent holders as a timeline, the latest first. */
+/** The recent holders of a lock, or of all locks with a prefix, as a timeline, the latest first. */
 
 import { el, fill, rows, text } from './dom.js';
 import { duration, keyName, line, time } from './format.js';
 import { currentText } from './live.js';
-import { linkTo } from './place.js';
+import { Pager } from './pager.js';
+import { here, linkTo } from './place.js';
 
 const FAILURES = new Map([
   ['failed', 'failed'],
@@ -14,21 +15,32 @@ const FAILURES = new Map([
 
 /**
  * @param {import('./live.js').Live} live
- * @param {string} name
+ * @param {{ name: string } | { prefix: string }} subject
  * @param {boolean} isPermitted
  */
-export function lockHistoryView(live, name, isPermitted) {
+export function lockHistoryView(live, subject, isPermitted) {
+  const isSingle = 'name' in subject;
+  const until = isSingle ? null : new Date(here().parameters.get('until') ?? '').toJSON(); // Null unless it is a valid time.
+  const title = isSingle ? keyName(subject.name) : subject.prefix ? `the locks under ${keyName(subject.prefix)}` : 'all locks';
   const note = el('p', { class: 'note' }, el('span', { class: 'if-current' }, 'Loading…'));
   const items = el('ol', { class: 'timeline' });
-  fill(live.root, el('section', { class: 'lock-history' }, el('a', { href: linkTo('locks') }, 'All locks'), el('h1', {}, `Holders of ${keyName(name)}`), note, items));
+  /** @type {Pager<string>} */
+  const pager = new Pager(live);
+  fill(live.root, el(
+    'section', { class: 'lock-history' },
+    el('a', { href: linkTo('locks') }, 'All locks'), el('h1', {}, `Holders of ${title}`), !isSingle && untilForm(subject.prefix, until), note, pager.node, items,
+  ));
 
   live.start(async (reader) => {
     if (!isPermitted) {
-      text(note, 'You do not have permission to view this lock.');
+      text(note, `You do not have permission to view ${isSingle ? 'this lock' : 'these locks'}.`);
       return;
     }
-    /** @type {LockHistory} */
-    const { holders, server, completeSince } = await reader.get('v1/lock-history', { name });
+    const { holders, server, completeSince } = await pager.load(async (cursor) => {
+      /** @type {LockHistory} */
+      const page = await reader.get('v1/lock-history', { ...subject, until, cursor });
+      return { ...page, next: page.cursor };
+    });
     rows(items, holders, (hold) => String(hold.fence), holdRow);
     text(note, [
       holders.length === 0 && 'No holder is recorded.',
@@ -38,13 +50,36 @@ export function lockHistoryView(live, name, isPermitted) {
   });
 }
 
-/** @returns {import('./dom.js').Row<Hold>} */
-function holdRow() {
+/**
+ * @param {string} prefix
+ * @param {string | null} until
+ */
+function untilForm(prefix, until) {
+  const date = new Date(until ?? 0);
+  const local = until && new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toJSON().slice(0, 19);
+  const input = el('input', { id: 'until', type: 'datetime-local', step: 1, value: local });
+  return el(
+    'form', { class: 'search', onsubmit: (/** @type {Event} */ event) => {
+      event.preventDefault();
+      location.hash = linkTo('locks', { history: prefix, until: new Date(input.value).toJSON() });
+    } },
+    el('label', { for: 'until' }, 'Show changes until'),
+    input,
+    el('button', { class: 'main' }, 'Show'),
+  );
+}
+
+/**
+ * @param {Hold} first
+ * @returns {import('./dom.js').Row<Hold>}
+ */
+function holdRow({ name }) {
+  const lock = name !== undefined && el('a', { class: 'holder', href: linkTo('locks', { name }) }, keyName(name));
   const holder = el('strong', { class: 'holder' });
   const state = el('span', { class: 'state' });
   const details = el('p');
   const reason = el('p', { class: 'reason' });
-  const node = el('li', {}, el('div', { class: 'moment' }, holder, state), details, reason);
+  const node = el('li', {}, el('div', { class: 'moment' }, lock, holder, state), details, reason);
   return {
     node,
     update(hold) {

@@ -4,12 +4,17 @@
  */
 
 import { Refused } from './api.js';
+import { ConfirmedWrite } from './confirmed-write.js';
 import { el, fill, rows, text } from './dom.js';
 import { counted, duration, keyName, line, list, number } from './format.js';
+import { groupOfLock } from './groups.js';
 import { currentText } from './live.js';
 import { lockHistoryView } from './lock-history.js';
+import { LockTally } from './lock-tally.js';
+import { Pager } from './pager.js';
 import { here, linkTo } from './place.js';
-import { grantsWith, may } from './rights.js';
+import { grantsWith, may, mayAllUnder } from './rights.js';
+import { describe, stepDown } from './writing.js';
 
 /** The most prefixes, and the most single names, that the view loads. Each costs one request per poll. */
 const GRANTS_MAX = 16;
@@ -19,6 +24,7 @@ const WAITERS_MAX = 10;
 const COUNTED_MAX = 8;
 
 /** @typedef {{ prefixes: string[], names: string[], isTruncated: boolean }} Scope the locks that the view requests */
+/** @typedef {{ prefix: string, cursor: string }[]} Cursors where a page begins, for each prefix that has locks left */
 
 /**
  * @param {import('./live.js').Live} live
@@ -26,28 +32,53 @@ const COUNTED_MAX = 8;
  */
 export function locksView(live, access) {
   const name = here().parameters.get('name');
+  const history = here().parameters.get('history');
+  const mayList = (/** @type {string} */ names) => mayAllUnder(access, 'read', names) || mayAllUnder(access, 'lock', names);
   if (name) {
-    lockHistoryView(live, name, may(access, 'read', name) || may(access, 'lock', name));
+    lockHistoryView(live, { name }, may(access, 'read', name) || may(access, 'lock', name));
+    return;
+  }
+  if (history !== undefined) {
+    lockHistoryView(live, { prefix: history }, mayList(history));
     return;
   }
   const prefix = here().parameters.get('prefix') ?? '';
   const items = el('ul', { class: 'locks' });
   const note = el('p', { class: 'note' }, el('span', { class: 'if-current' }, 'Loading…'));
-  fill(live.root, el('h1', { class: 'unseen' }, 'Locks'), searchForm(prefix), note, items);
+  const tally = new LockTally();
+  /** @type {Pager<Cursors>} */
+  const pager = new Pager(live);
+  const historyLink = mayList(prefix) && el('a', { class: 'note', href: linkTo('locks', { history: prefix }) }, 'Recent holders of these locks');
+  fill(live.root, el('h1', { class: 'unseen' }, 'Locks'), searchForm(prefix), note, historyLink, tally.node, pager.node, items);
   const scope = scopeOf(access, prefix);
 
   live.start(async (reader) => {
-    /** @type {LockPage[]} */
-    const pages = await Promise.all([
-      ...scope.prefixes.map((one) => reader.get('v1/locks', { prefix: one, queue: true })),
-      ...scope.names.map((one) => singleLock(reader, one)),
-    ]);
-    const listed = pages.flatMap((page) => page.items);
-    const crowded = listed.filter((lock) => lock.queueIsLonger && lock.queue.length <= WAITERS_MAX).slice(0, COUNTED_MAX);
-    const locks = (await Promise.all(listed.map(async (lock) => (crowded.includes(lock) ? (await singleLock(reader, lock.name)).items : lock)))).flat();
-    rows(items, locks, (lock) => lock.name, lockRow);
-    currentText(note, words(locks, pages.some((page) => page.more), prefix, scope), locks.length > 0 ? 'Last known holders:' : 'No holder is known.');
+    const singles = (await Promise.all(scope.names.map((one) => singleLock(reader, one)))).flatMap((page) => page.items);
+    const page = await pager.load((cursors) => readPage(reader, scope, cursors));
+    const listed = page.isFirst && !page.next ? { locks: page.locks, more: false } : await tally.read(reader, scope.prefixes);
+    const all = { locks: [...listed.locks, ...singles], more: listed.more };
+    rows(items, page.isFirst ? [...page.locks, ...singles] : page.locks, (lock) => lock.name, () => lockRow(live, access));
+    tally.show(all);
+    currentText(note, words(all.locks, all.more, prefix, scope), all.locks.length > 0 ? 'Last known holders:' : 'No holder is known.');
   });
+}
+
+/**
+ * Reads one page of each prefix that has locks left.
+ *
+ * @param {import('./live.js').Reader} reader
+ * @param {Scope} scope
+ * @param {Cursors | undefined} cursors undefined for the first page
+ */
+async function readPage(reader, scope, cursors) {
+  const pages = await Promise.all((cursors ?? scope.prefixes.map((prefix) => ({ prefix }))).map(async (position) => (
+    { .../** @type {LockPage} */ (await reader.get('v1/locks', { ...position, queue: true })), prefix: position.prefix }
+  )));
+  const listed = pages.flatMap((page) => page.items);
+  const crowded = listed.filter((lock) => lock.queueIsLonger && lock.queue.length <= WAITERS_MAX).slice(0, COUNTED_MAX);
+  const locks = (await Promise.all(listed.map(async (lock) => (crowded.includes(lock) ? (await singleLock(reader, lock.name)).items : lock)))).flat();
+  const next = pages.flatMap(({ prefix, cursor }) => (cursor ? { prefix, cursor } : []));
+  return { locks, isFirst: cursors === undefined, next: next.length > 0 ? next : undefined };
 }
 
 /**
@@ -103,21 +134,27 @@ function words(locks, areMore, prefix, { prefixes, names, isTruncated }) {
     return `${held} held ${where}. ${isTruncated ? 'Filter by prefix to find others.' : 'Only locks that you have permission to view are shown.'}`;
   }
   if (locks.length > 0) {
-    return areMore ? `Showing the first ${locks.length} locks. Filter by prefix to find others.` : `${counted(locks.length, 'lock is', 'locks are')} held.`;
+    return areMore ? `More than ${counted(locks.length, 'lock is', 'locks are')} held. Filter by prefix to count them.` : `${counted(locks.length, 'lock is', 'locks are')} held.`;
   }
   return prefix ? `No locks with the prefix “${keyName(prefix)}” are held.` : 'No locks are held. Acquire one with “balsa lock”, “balsa elect” or the API.';
 }
 
-/** @returns {import('./dom.js').Row<HeldLock>} */
-function lockRow() {
+/**
+ * @param {import('./live.js').Live} live
+ * @param {Access} access
+ * @returns {import('./dom.js').Row<HeldLock>}
+ */
+function lockRow(live, access) {
   const name = el('h2');
   const history = el('a', { class: 'note' }, 'Recent holders');
   const holder = el('p', { class: 'holder' });
   const left = el('p', { class: 'note' });
   const queue = el('ol', { class: 'queue' });
   const more = el('p', { class: 'note' });
+  const drain = el('a', { class: 'note' }, 'To move this partition, drain its worker');
+  const action = new ConfirmedWrite();
   return {
-    node: el('li', {}, el('div', {}, name, history), el('div', {}, holder, left, queue, more)),
+    node: el('li', {}, el('div', {}, name, history), el('div', {}, holder, left, queue, more, drain, action.node)),
     update(lock) {
       text(name, keyName(lock.name));
       history.href = linkTo('locks', { name: lock.name });
@@ -127,6 +164,29 @@ function lockRow() {
       rows(queue, lock.queue.slice(0, WAITERS_MAX), (place) => String(place.lease), placeRow);
       const total = `${lock.queueIsLonger ? 'more than ' : ''}${number(lock.queue.length)}`;
       text(more, lock.queueIsLonger || lock.queue.length > WAITERS_MAX ? `Showing the first ${WAITERS_MAX} of ${total} waiters.` : '');
+      const group = groupOfLock(lock.name);
+      drain.hidden = group === undefined;
+      drain.href = linkTo('partitions', { group });
+      action.update((group === undefined || lock.queue.length > 0) && may(access, 'lock', lock.name) ? stepDownOffer(live, lock) : null);
+    },
+  };
+}
+
+/**
+ * @param {import('./live.js').Live} live
+ * @param {HeldLock} lock
+ * @returns {import('./confirmed-write.js').Offer}
+ */
+function stepDownOffer(live, lock) {
+  const holder = `${lock.value ? `“${line(lock.value, 80)}”` : 'the holder'} (fencing token ${lock.fence})`;
+  return {
+    label: 'Ask to step down',
+    question: `The first waiter takes over from ${holder} within ${duration(lock.ttlMillis)}.`,
+    confirmation: 'Confirm step-down',
+    async send() {
+      const result = await stepDown(lock);
+      live.poll();
+      return result.is === 'done' ? [`Asked ${holder} to step down.`] : describe(result, 'holder', 'asked to step down');
     },
   };
 }

@@ -7,6 +7,7 @@ import { listenToKeys, showHelp } from './keyboard.js';
 import { keysView } from './keys-view.js';
 import { Live } from './live.js';
 import { locksView } from './locks-view.js';
+import { partitionsView } from './partitions-view.js';
 import { here } from './place.js';
 import { signIn } from './sign-in.js';
 import { setTitle, showClusterName } from './title.js';
@@ -17,7 +18,7 @@ import { confirmDiscard, hasUnsavedEdits } from './unsaved.js';
 /** @typedef {{ stop?: () => void, close?: () => void, follow?: () => boolean }} View `follow` returns whether the view handled a URL change */
 
 /** @type {Record<string, (live: Live, access: Access) => View | void>} */
-const VIEWS = { cluster: clusterView, keys: keysView, locks: locksView };
+const VIEWS = { cluster: clusterView, keys: keysView, locks: locksView, partitions: partitionsView };
 const AGAIN_MILLIS = 2_000;
 
 const main = /** @type {HTMLElement} */ (document.getElementById('main'));

@@ -1,9 +1,9 @@
 /**
- * Writes of one key, and their outcomes. A write is conditional on the cluster and the revision that the user saw, so it never
+ * Writes of one key or lock, and their outcomes. A write is conditional on the cluster and the revision that the user saw, so it never
  * overwrites another client's change unasked.
  */
 
-import { Refused, Silent, getData, write } from './api.js';
+import { Refused, Silent, getData, post, write } from './api.js';
 import { el } from './dom.js';
 import { bytesOf } from './value.js';
 
@@ -76,6 +76,15 @@ export function restore(seen, version) {
  */
 export function remove(key, seen) {
   return attempt(key, seen, null, () => write('DELETE', { key }, condition(seen)));
+}
+
+/**
+ * Asks the holder that the user saw to step down. The fencing token keeps the request from affecting a successor.
+ *
+ * @param {HeldLock} lock
+ */
+export function stepDown({ name, fence }) {
+  return attempt(`\0step down ${fence}`, undefined, null, () => post('v1/step-down', { name, fence }));
 }
 
 /**
