@@ -58,7 +58,7 @@ public final class Tour {
         Listing page = list(null, null);
         expect(page.getItems().get(0).getValue(), "Zoë");
         expect(list(page.getCursor(), "true").getItems().get(0).getKey(), "java/binary");
-        WatchAnswer changes = keys.watch(List.of("java/"), null, null, null, revision, null, null, "30s", null, null, null);
+        WatchAnswer changes = keys.watch(List.of("java/"), null, null, null, revision, null, null, "30s", null, null, null, null);
         expect(changes.getEvents().get(0).getValue(), "Zoë");
         return revision;
     }
@@ -105,7 +105,7 @@ public final class Tour {
         RoleDraft draft = new RoleDraft().addGrantsItem(new Grant().prefix("java/").addRightsItem(Grant.RightsEnum.READ));
         expect(new AccessApi(client).putRole("java", draft, null, null, null).getGrants(), draft.getGrants());
         expect(new ClusterApi(client).cluster().getLeader(), "n1");
-        expect(new OperationApi(client).status().getLeader(), "n1");
+        expect(new OperationApi(client).status(null, null).getLeader(), "n1");
     }
 
     private long put(String key, byte[] value, String fence) throws ApiException {
