@@ -269,7 +269,7 @@ final class Network implements AutoCloseable {
             throws InterruptedException {
         String token = request.header("Authorization").replace("Bearer ", "");
         for (long pause = millis; pause > 0 || hung.contains(server) || paused.contains(token); pause = 0) {
-            if (!isStream(request)) {
+            if (!isStream(request) && !paused.contains(token)) {
                 withheld.add(client);
             }
             if (pause == 0 && request.path().equals("/v1/limits")) {

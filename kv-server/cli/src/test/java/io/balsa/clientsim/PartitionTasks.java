@@ -24,7 +24,7 @@ final class PartitionTasks {
     static final Duration TTL = Duration.ofSeconds(15);
     static final Duration GRACE = Duration.ofSeconds(8);
 
-    private static final long RECORD_MILLIS = 1_000;
+    private static final long RECORD_MILLIS = 2_000;
 
     /** The runs that do not stop, by fencing token, until their futures complete. */
     final Map<Long, CompletableFuture<Boolean>> stuck = new ConcurrentHashMap<>();

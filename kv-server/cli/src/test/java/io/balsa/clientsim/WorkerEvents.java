@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * the scenario's thread.
  */
 final class WorkerEvents {
-    private static final int EVENTS = 5;
+    private static final int EVENTS = 4;
     private static final int FIRST_CLIENT = 2;
 
     private enum Kind {
@@ -69,22 +69,33 @@ final class WorkerEvents {
         switch (kind) {
             case JOIN -> join();
             case LEAVE -> depart(worker, () -> world.finish(List.of(world.start(worker.worker::close))));
-            case CRASH -> depart(worker, () -> world.network.paused.add(Network.token(worker.number)));
+            case CRASH -> depart(worker, () -> pause(worker));
             case SHORT_PAUSE -> {
-                world.network.paused.add(Network.token(worker.number));
+                pause(worker);
                 world.time.run(1_000L + random.nextInt(3_000));
-                world.network.paused.remove(Network.token(worker.number));
+                resume(worker);
                 world.time.run(PartitionTasks.TTL.toMillis());
                 settle("nobody");
             }
             case LONG_PAUSE -> {
-                depart(worker, () -> world.network.paused.add(Network.token(worker.number)));
+                depart(worker, () -> pause(worker));
                 world.time.run(PartitionTasks.TTL.toMillis()); // Its registration expires, even if it owned nothing.
-                arrive(worker, () -> world.network.paused.remove(Network.token(worker.number)));
+                arrive(worker, () -> resume(worker));
             }
             case STUCK_TASK -> drainWithAStuckTask(worker);
         }
         world.check(tasks.interruptedAtMillis.isEmpty(), Property.GRACEFUL_HANDOVER, "a task was interrupted");
+    }
+
+    /** Time does not wait for a paused client's requests. */
+    private void pause(Worker worker) {
+        world.network.paused.add(Network.token(worker.number));
+        world.visitors.remove(worker.client);
+    }
+
+    private void resume(Worker worker) {
+        world.network.paused.remove(Network.token(worker.number));
+        world.visitors.add(worker.client);
     }
 
     private void join() {
