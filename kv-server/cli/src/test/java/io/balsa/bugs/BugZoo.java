@@ -45,6 +45,7 @@ public final class BugZoo {
         bugs.addAll(HistoryBugs.all());
         bugs.addAll(ClientBugs.all());
         bugs.addAll(ClientSimulationBugs.all());
+        bugs.addAll(PartitionBugs.all());
         bugs.addAll(RetryBugs.all());
         bugs.addAll(SlowServerBugs.all());
         bugs.addAll(LogLossBugs.all());
