@@ -75,7 +75,7 @@ public final class BatchLane {
     private final BatchingSender.Opener transport;
     private final Scheduler timer;
     private final BiConsumer<Runnable, Runnable> delivery;
-    private final boolean hasCallers;
+    private final boolean allowsOverlap;
     private final BooleanSupplier paused;
     private final BatchFormatChoice formats;
 
@@ -105,7 +105,7 @@ public final class BatchLane {
             BatchingSender.Opener transport,
             Scheduler timer,
             BiConsumer<Runnable, Runnable> delivery,
-            boolean hasCallers,
+            boolean allowsOverlap,
             ServerFeatures features,
             BooleanSupplier paused) {
         this.endpoint = endpoint;
@@ -113,7 +113,7 @@ public final class BatchLane {
         this.transport = transport;
         this.timer = timer;
         this.delivery = delivery;
-        this.hasCallers = hasCallers;
+        this.allowsOverlap = allowsOverlap;
         this.paused = paused;
         this.formats = new BatchFormatChoice(endpoint, queue, features);
     }
@@ -249,7 +249,7 @@ public final class BatchLane {
             return requests < (waiting.size() >= RENEWALS_MAX ? RENEWAL_REQUESTS_MAX : REQUESTS_MAX);
         }
         boolean isFull = waiting.size() >= operationsMax() || waitingBytes >= BYTES_MAX;
-        boolean mayOverlap = hasCallers && isSlowWithFewCallers && queue != BatchEntry.Queue.WRITES;
+        boolean mayOverlap = allowsOverlap && isSlowWithFewCallers && queue != BatchEntry.Queue.WRITES;
         int requestsMax = isFull ? REQUESTS_MAX : mayOverlap ? FEW_CALLERS_MAX : 1;
         return requests < requestsMax && sessionsInUse() < SESSIONS_MAX;
     }

@@ -17,7 +17,7 @@ public final class BatchingSender implements Sender {
     private final Opener transport;
     private final Scheduler timer;
     private final BiConsumer<Runnable, Runnable> delivery;
-    private final boolean hasCallers;
+    private final boolean allowsOverlap;
     private final Map<LaneKey, BatchLane> lanes = new ConcurrentHashMap<>();
 
     private final AtomicInteger collecting = new AtomicInteger();
@@ -48,11 +48,11 @@ public final class BatchingSender implements Sender {
      * Creates a sender.
      *
      * @param delivery runs its first argument, which ends the calls of a batch, and its second after their callbacks
-     * @param hasCallers whether an application waits for the operations, so that their latency is worth further connections
+     * @param allowsOverlap whether a few operations may use further connections on a slow link, rather than wait for a batch
      */
     public BatchingSender(
-            Opener transport, Scheduler timer, BiConsumer<Runnable, Runnable> delivery, boolean hasCallers) {
-        this.hasCallers = hasCallers;
+            Opener transport, Scheduler timer, BiConsumer<Runnable, Runnable> delivery, boolean allowsOverlap) {
+        this.allowsOverlap = allowsOverlap;
         this.delivery = delivery;
         this.transport = transport;
         this.timer = timer;
@@ -72,7 +72,7 @@ public final class BatchingSender implements Sender {
                         (server, request) -> transport.open(server, request.expecting(cluster)),
                         timer,
                         delivery,
-                        hasCallers,
+                        allowsOverlap,
                         cluster.features(),
                         () -> stopped || collecting.get() > 0));
         return new BatchedExchange(lane, operation, batchEntry);

@@ -17,12 +17,14 @@ public final class RenewalSenders {
     private static final int ALONE_MAX = 32;
 
     private final Sender batches;
+    private final Sender bursts;
     private final Sender alone;
     private final Semaphore aloneSlots = new Semaphore(ALONE_MAX);
 
     public RenewalSenders(BatchingSender.Opener transport, Scheduler timer, boolean batching) {
         this.alone = Sender.unbatched(transport);
-        this.batches = batching ? new BatchingSender(transport, timer, RenewalSenders::deliver, false) : alone;
+        this.batches = batching ? new BatchingSender(transport, timer, RenewalSenders::deliver, true) : alone;
+        this.bursts = batching ? new BatchingSender(transport, timer, RenewalSenders::deliver, false) : alone;
     }
 
     private static void deliver(Runnable endCalls, Runnable sendNext) {
@@ -35,9 +37,13 @@ public final class RenewalSenders {
         return new Attempts();
     }
 
-    /** Returns the sender for other background work, which shares the connections of the renewals. */
-    public Sender forBackground() {
-        return batches;
+    /**
+     * Returns the sender for other background work, which shares the connections of the renewals.
+     *
+     * @param isOneOfMany whether many such requests start together, so that the first ones must not take a connection each
+     */
+    public Sender forBackground(boolean isOneOfMany) {
+        return isOneOfMany ? bursts : batches;
     }
 
     /** Holds back the renewals that {@code task} starts, so that they fill batches. */
@@ -48,6 +54,7 @@ public final class RenewalSenders {
     /** Stops sending queued renewals. */
     public void stop() {
         batches.stop();
+        bursts.stop();
     }
 
     /** Guarded by the lock of its call. */

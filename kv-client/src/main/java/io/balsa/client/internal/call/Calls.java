@@ -303,9 +303,11 @@ public final class Calls {
 
     private <T> Invocation<T> invocation(Call<T> call, Endpoints targets, @Nullable ObservedCall observed) {
         if (!call.operation().isRenewal()) {
-            return call.job() == null
+            RetryPacer.Job job = call.job();
+            return job == null
                     ? invocation(call, AttemptPolicy.ORDINARY, targets, sender, observed)
-                    : invocation(call, AttemptPolicy.BACKGROUND, targets, renewals.forBackground(), observed);
+                    : invocation(
+                            call, AttemptPolicy.BACKGROUND, targets, renewals.forBackground(job.isOneOfMany), observed);
         }
         AttemptPolicy policy =
                 targets.hasSeveral() && lockPolls.isEmpty() ? AttemptPolicy.RENEWAL : AttemptPolicy.PROBING_RENEWAL;

@@ -173,6 +173,7 @@ public final class Campaign {
         try (Waiter turn = newWaiter();
                 var _ = lock.watchedPrefix() == null ? watches.expectLock(lock.name()) : null;
                 LockAcquisition acquisition = locks.acquisition(lock, turn, progress)) {
+            turn.job().isOneOfMany = lock.watchedPrefix() != null;
             latest = acquisition;
             setCandidacy(acquisition);
             return acquisition.acquire();

@@ -115,6 +115,9 @@ public final class RetryPacer {
         /** Whether the work loses nothing by waiting for a slow server. */
         public volatile boolean mayWait;
 
+        /** Whether the job starts together with many others, like the election of a partition. */
+        public volatile boolean isOneOfMany;
+
         // Guarded by the pacer.
         private long pauseNanosMax = TimeLimit.FOREVER.toNanos();
         private boolean isFailing;
