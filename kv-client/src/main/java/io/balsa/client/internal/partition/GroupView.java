@@ -30,6 +30,8 @@ final class GroupView implements AutoCloseable {
     /** The oldest revision of {@link #cluster} to accept. A new stream may start at a server that lags. */
     private long revisionMin;
 
+    private @Nullable Group latest;
+
     GroupView(ClientParts parts, GroupKeys keys, Waiter waiter, Runnable onChange) {
         this.calls = parts.calls();
         this.keys = keys;
@@ -45,13 +47,14 @@ final class GroupView implements AutoCloseable {
         if (cluster.isReplaced()) {
             cluster = calls.cluster();
             revisionMin = 0;
+            latest = null;
         }
         Listing listing = watch.start().isFailing() ? list() : watch.listing();
-        if (listing == null || listing.revision() < revisionMin || cluster.isReplaced()) {
-            return null;
+        if (listing != null && listing.revision() >= revisionMin) {
+            revisionMin = listing.revision();
+            latest = Group.of(keys, listing.entries().toList());
         }
-        revisionMin = listing.revision();
-        return Group.of(keys, listing.entries().toList());
+        return cluster.isReplaced() ? null : latest;
     }
 
     private Listing list() {
@@ -68,6 +71,7 @@ final class GroupView implements AutoCloseable {
     /** Ignores the last group that was read, and any other from before that revision. */
     void skipTo(long revision) {
         revisionMin = Math.max(revisionMin + 1, revision);
+        latest = null;
     }
 
     /** Returns the time after which {@link #read} may show a change that the watch has not reported. */
