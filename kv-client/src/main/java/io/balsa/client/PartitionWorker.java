@@ -31,7 +31,8 @@ public final class PartitionWorker implements AutoCloseable {
     /**
      * Hands all partitions over, and leaves the group. Call it before closing the client, which would interrupt the tasks.
      *
-     * <p>It waits for the tasks, but only for a few seconds beyond the {@linkplain Partitions#gracePeriod grace period}. A task
+     * <p>It waits for the tasks, but only for a few seconds beyond the {@linkplain Partitions#gracePeriod grace period}, and then
+     * for the releases while the servers respond. A task
      * that still runs then keeps its partition until it returns, or the client is closed. An interrupted thread, or a task that
      * calls this method, does not wait.
      */

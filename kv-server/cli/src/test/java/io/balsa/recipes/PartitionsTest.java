@@ -19,6 +19,8 @@ import io.balsa.client.PartitionWorker;
 import io.balsa.client.Partitions;
 import io.balsa.client.Right;
 import io.balsa.client.Role;
+import io.balsa.process.Ports;
+import io.balsa.process.TcpProxy;
 import io.balsa.testkit.HttpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -244,6 +246,52 @@ final class PartitionsTest {
         finish.complete(true);
         eventually(() -> operator.get(prefix + "group/members/a").isEmpty());
         eventually(() -> operator.locks(prefix).isEmpty());
+    }
+
+    @Test
+    @Tag("extended")
+    void closeReleasesALargeShareOverASlowLink() throws Exception {
+        try (TcpProxy link = new TcpProxy(Ports.free(), server.port)) {
+            PartitionWorker a = connect(server.client()
+                            .endpoints("http://127.0.0.1:" + link.port())
+                            .discovery(false)
+                            .deadline(Duration.ofSeconds(10)))
+                    .partitions(group, 3_000)
+                    .ttl(HOUR)
+                    .join("a", IDLE);
+            awaitShares(List.of(a), 3_000);
+            link.latency(Duration.ofMillis(200));
+
+            a.close();
+
+            assertThat(operator.locks(prefix).size()).isZero();
+            assertThat(operator.get(prefix + "group/members/a")).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void workersFollowARestoredCluster() throws Exception {
+        PartitionWorker a = partitions(4).join("a", IDLE);
+        awaitShares(List.of(a), 4);
+
+        server.backUpAndRestore();
+
+        awaitShares(List.of(a, partitions(4).join("b", IDLE)), 2, 2);
+    }
+
+    @Test
+    void aWorkerHandsOverIfAnotherHasTakenItsName() {
+        PartitionWorker a = partitions(4).join("a", IDLE);
+        awaitShares(List.of(a), 4);
+
+        operator.put(
+                prefix + "group/members/a",
+                "{\"partitions\":4,\"instance\":\"other\"}",
+                CallOption.lease(operator.lease(HOUR)));
+
+        awaitShares(List.of(a), 0);
+        awaitError(a, "duplicate_worker");
     }
 
     @Test

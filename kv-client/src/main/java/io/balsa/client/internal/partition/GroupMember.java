@@ -214,7 +214,12 @@ public final class GroupMember {
      */
     public void close() {
         boolean mayWait = !share.isTaskThread(Thread.currentThread());
-        CompletableFuture<?> handedOver = share.close();
+        List<Campaign> campaigns = share.close();
+        List<CompletableFuture<?>> releases =
+                campaigns.stream().<CompletableFuture<?>>map(Campaign::released).toList();
+        CompletableFuture<?> stopped =
+                CompletableFuture.allOf(campaigns.stream().map(Campaign::done).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<?> released = CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new));
         Duration cleanupTime = leases.lifecycle().cleanupTime();
         try {
             registration.update(value(true));
@@ -222,20 +227,38 @@ public final class GroupMember {
             unassigned.complete(true);
         }
         var _ = unassigned.thenRun(() -> share.assign(List.of(), _ -> LEFT));
-        var _ = handedOver.thenRun(leases.schedule(cleanupTime, () -> unassigned.complete(true)));
-        var _ = handedOver.thenRun(waiter::cancel);
-        Duration timeMax = spec.grace().plus(cleanupTime.multipliedBy(2));
-        try {
-            if (mayWait) {
-                var _ = FutureWaits.get(handedOver, timeMax.toNanos());
-                calls.awaitRelease(waiter.done());
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException stuck) {
-            // The task is logged, and the worker leaves when it has returned.
+        var _ = stopped.thenRun(leases.schedule(cleanupTime, () -> unassigned.complete(true)));
+        var _ = released.thenRun(waiter::cancel);
+        if (mayWait) {
+            var _ = await(stopped, spec.grace().plus(cleanupTime.multipliedBy(2)));
+            awaitWhileAdvancing(releases, released, cleanupTime);
         }
         log.flush();
+    }
+
+    /** A large share takes many round trips, whereas an outage or a stuck task must not delay the caller for long. */
+    private void awaitWhileAdvancing(List<CompletableFuture<?>> releases, CompletableFuture<?> all, Duration pauseMax) {
+        long doneBefore;
+        do {
+            doneBefore = releases.stream().filter(CompletableFuture::isDone).count();
+            if (await(all, pauseMax)) {
+                calls.awaitRelease(waiter.done());
+                return;
+            }
+        } while (releases.stream().filter(CompletableFuture::isDone).count() > doneBefore);
+    }
+
+    /** Returns whether the future has completed in time. An interrupted thread does not wait. */
+    private static boolean await(CompletableFuture<?> future, Duration timeMax) {
+        try {
+            var _ = FutureWaits.get(future, timeMax.toNanos());
+            return true;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException late) {
+            return false;
+        }
     }
 
     @Override

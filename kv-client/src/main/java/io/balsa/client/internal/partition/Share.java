@@ -10,13 +10,13 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -138,11 +138,10 @@ final class Share {
         }
     }
 
-    /** Requests no further partition. Returns a future that completes once all have been handed over. */
-    synchronized CompletableFuture<?> close() {
+    /** Requests no further partition, and returns the elections that have yet to end. */
+    synchronized List<Campaign> close() {
         isClosed = true;
-        return CompletableFuture.allOf(
-                candidates.values().stream().map(it -> it.campaign.done()).toArray(CompletableFuture<?>[]::new));
+        return candidates.values().stream().map(it -> it.campaign).toList();
     }
 
     /** Returns the partitions whose locks this worker holds for a task, including those that it is handing over. */

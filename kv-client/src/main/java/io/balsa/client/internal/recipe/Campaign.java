@@ -392,6 +392,12 @@ public final class Campaign {
         return waiter.done();
     }
 
+    /** Returns a future that completes after {@link #done}, when the servers have released the lock or the queue entry. */
+    public CompletableFuture<?> released() {
+        return waiter.done()
+                .thenCompose(_ -> latest == null ? CompletableFuture.completedFuture(true) : latest.released());
+    }
+
     /** Leaves the election, and waits for the task and the release, unless the task itself calls this method. */
     public void close() {
         stopCheck();
@@ -411,8 +417,7 @@ public final class Campaign {
             Thread.currentThread().interrupt();
         }
         if (!Thread.currentThread().isInterrupted()) {
-            calls.awaitRelease(waiter.done()
-                    .thenCompose(_ -> latest == null ? CompletableFuture.completedFuture(true) : latest.released()));
+            calls.awaitRelease(released());
         }
         log.flush();
     }
