@@ -27,7 +27,8 @@ final class Records {
 
     PartitionTask task(BalsaClient client) {
         return partition -> {
-            if (stoppedAtNanos.get(partition.number()) instanceof Long stopped) {
+            Long stopped = stoppedAtNanos.get(partition.number());
+            if (stopped != null) {
                 pauseMillis.add(millisSince(stopped));
             }
             consume(client, partition);

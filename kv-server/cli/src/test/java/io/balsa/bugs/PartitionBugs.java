@@ -41,7 +41,7 @@ final class PartitionBugs {
                                 "recipes.SharedWaitsTest.aWaiterRejoinsIfItsStreamBeginsWithAFreeLock")
                         .by(
                                 "client/internal/lock/LockAcquisition.java",
-                                "? seen.entry() :",
-                                "? Objects.requireNonNull(seen.entry()) :"));
+                                "null : seen.entry()",
+                                "null : Objects.requireNonNull(seen.entry())"));
     }
 }

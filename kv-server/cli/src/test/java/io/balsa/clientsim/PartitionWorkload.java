@@ -4,6 +4,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.ListQuery;
 import io.balsa.client.PartitionWorker;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -31,7 +32,7 @@ final class PartitionWorkload implements Workload {
     @Override
     public void step(BalsaClient client, Random random) {
         if (random.nextInt(20) == 0) {
-            workers.remove(name(client)).close();
+            Objects.requireNonNull(workers.remove(name(client))).close();
             open(client);
         }
     }

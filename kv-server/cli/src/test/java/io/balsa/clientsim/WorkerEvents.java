@@ -171,8 +171,10 @@ final class WorkerEvents {
                         atMillis != null && atMillis - beginMillis >= PartitionTasks.GRACE.toMillis(),
                         Property.GRACEFUL_HANDOVER,
                         "drained at " + beginMillis + ", interrupted at " + atMillis);
-                tasks.stuck.remove(fence).complete(true);
             }
+            List<CompletableFuture<Boolean>> ends = List.copyOf(tasks.stuck.values());
+            tasks.stuck.clear();
+            ends.forEach(end -> end.complete(true));
         });
         arrive(worker, () -> operator.delete(drained));
     }

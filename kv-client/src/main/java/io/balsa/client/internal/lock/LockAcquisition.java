@@ -165,17 +165,20 @@ public final class LockAcquisition implements AutoCloseable {
     }
 
     private static long holder(SharedWait shared) {
-        return lastHolder(shared) instanceof KeyValue holder ? holder.lease() : 0;
+        KeyValue holder = lastHolder(shared);
+        return holder == null ? 0 : holder.lease();
     }
 
     /** Returns null if the stream has shown nothing yet, or a free lock. */
     private static @Nullable KeyValue lastHolder(SharedWait shared) {
-        return shared.last() instanceof Subscription.Sighting seen ? seen.entry() : null;
+        Subscription.Sighting seen = shared.last();
+        return seen == null ? null : seen.entry();
     }
 
     private boolean mayShare(SharedWait shared) {
+        KeyValue holder = lastHolder(shared);
         return lock.isShared()
-                && lastHolder(shared) instanceof KeyValue holder
+                && holder != null
                 && holder.lease() > blocker
                 && holder.valueText().equals(lock.value());
     }
