@@ -87,16 +87,23 @@ final class WaiterOutageTest {
     private List<Sent> run(long millis, Function<Sent, @Nullable Response> servers) {
         List<Sent> all = new ArrayList<>();
         for (long passed = 0; passed < millis; passed += 10) {
-            for (List<Sent> next = client.rest(); !next.isEmpty(); next = client.rest()) {
-                all.addAll(next);
-                for (Sent sent : next) {
-                    Response response = servers.apply(sent);
-                    if (response != null) {
-                        sent.respond(response);
-                    }
+            all.addAll(respondToAll(servers));
+            client.advanceMillis(10);
+        }
+        return all;
+    }
+
+    /** Also responds to the requests that a response causes, such as an attempt at the next server. */
+    private List<Sent> respondToAll(Function<Sent, @Nullable Response> servers) {
+        List<Sent> all = new ArrayList<>();
+        for (List<Sent> next = client.rest(); !next.isEmpty(); next = client.rest()) {
+            all.addAll(next);
+            for (Sent sent : next) {
+                Response response = servers.apply(sent);
+                if (response != null) {
+                    sent.respond(response);
                 }
             }
-            client.advanceMillis(10);
         }
         return all;
     }
@@ -177,7 +184,7 @@ final class WaiterOutageTest {
         client.next("/v1/locks").respond(granted(201, "fence"));
         acquired.get().close();
         run(60_000, request -> NO_LEADER);
-        client.rest().forEach(request -> request.respond(NO_LEADER));
+        respondToAll(request -> NO_LEADER);
         client.endpoints.setLeader(leader);
 
         CompletableFuture<Optional<Held>> again = CompletableFuture.supplyAsync(lock()::tryAcquire);
@@ -200,7 +207,7 @@ final class WaiterOutageTest {
         client.next("/v1/locks").respond(granted(201, "fence"));
         acquired.get().close();
         run(60_000, request -> NO_LEADER);
-        client.rest().forEach(request -> request.respond(NO_LEADER));
+        respondToAll(request -> NO_LEADER);
 
         CompletableFuture<Held> again = lock().acquireAsync(Duration.ZERO);
         client.next("/v1/locks").respond(granted(202, "lease"));
@@ -215,7 +222,7 @@ final class WaiterOutageTest {
         client.next("/v1/locks").respond(granted(201, "fence"));
         acquired.get().close();
         run(60_000, request -> NO_LEADER);
-        client.rest().forEach(request -> request.respond(NO_LEADER));
+        respondToAll(request -> NO_LEADER);
 
         CompletableFuture<Held> again = lock().acquireAsync(Duration.ZERO);
         client.next("/v1/locks").respond(granted(202, "lease"));
