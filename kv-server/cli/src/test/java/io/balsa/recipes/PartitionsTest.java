@@ -34,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Handler;
+import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -52,6 +53,7 @@ final class PartitionsTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final PartitionTask IDLE = partition -> partition.awaitStop(HOUR);
     private static final Logger CLIENT_LOG = Logger.getLogger("io.balsa.client");
+    private static final Logger LOSS_LOG = Logger.getLogger("io.balsa.client.LeaseLoss");
     private static final AtomicInteger GROUPS = new AtomicInteger();
     private static RecipeServer server;
 
@@ -92,6 +94,7 @@ final class PartitionsTest {
         operator.access().putUser(group, List.of(group));
         token = operator.access().newToken(group).secret();
         CLIENT_LOG.addHandler(recorder);
+        LOSS_LOG.setLevel(Level.ALL); // A command that has run in this JVM may have switched it off.
     }
 
     @AfterEach
