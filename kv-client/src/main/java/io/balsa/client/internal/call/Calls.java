@@ -375,7 +375,9 @@ public final class Calls {
         }
         if (!closed) {
             invocation.start();
-            leaderMonitor.callStarted();
+            if (!invocation.isBackground()) {
+                leaderMonitor.callStarted();
+            }
         }
         // Check again: close() may have missed this call.
         if (closed) {

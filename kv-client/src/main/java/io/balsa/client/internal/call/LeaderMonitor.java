@@ -28,6 +28,7 @@ final class LeaderMonitor {
      */
     private static final Duration UNRESPONSIVE_AFTER = Duration.ofMillis(100);
 
+    /** The shortest time between two checks, which applies while a call is late. */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
 
     /** The shortest pause after a search, while calls still wait for the unresponsive server. It grows with their wait. */
@@ -57,9 +58,13 @@ final class LeaderMonitor {
 
     /** Starts the periodic check, which runs until only background calls are in flight. */
     void callStarted() {
+        checkIn(UNRESPONSIVE_AFTER);
+    }
+
+    private void checkIn(Duration delay) {
         if (endpoints.hasSeveral() && !armed.get() && armed.compareAndSet(false, true)) {
             armedAtNanos = timer.nanoTime();
-            timer.arm(CHECK_INTERVAL, this::check);
+            timer.arm(delay, this::check);
         }
     }
 
@@ -79,13 +84,16 @@ final class LeaderMonitor {
         }
         Map<Endpoint, Long> waitingSince = new HashMap<>();
         long now = timer.nanoTime();
+        long oldest = now;
         for (Invocation<?> call : inFlight) {
             Invocation.Waiting waiting = call.isBackground() ? null : call.waiting(endpoints);
+            oldest = waiting == null ? oldest : earlier(oldest, waiting.sinceNanos());
             // While the search for a first attempt lasts, another for the second would only add to an overload.
             if (waiting != null && (!waiting.isSecond() || searchingFor.isEmpty())) {
                 waitingSince.merge(waiting.on(), waiting.sinceNanos(), LeaderMonitor::earlier);
             }
         }
+        checkIn(Duration.ofNanos(Math.max(CHECK_INTERVAL.toNanos(), oldest + UNRESPONSIVE_AFTER.toNanos() - now)));
         waitingSince.forEach((endpoint, since) -> {
             long slowNanos = endpoints.isBehind(endpoint) ? 0 : 2 * endpoints.responseNanos(endpoint);
             long patienceNanos = Math.max(UNRESPONSIVE_AFTER.toNanos(), slowNanos);
@@ -93,7 +101,6 @@ final class LeaderMonitor {
                 searchForLeader(endpoint, since);
             }
         });
-        callStarted();
     }
 
     private static long earlier(long one, long other) {

@@ -9,10 +9,12 @@ import java.util.concurrent.TimeUnit;
 /** Runs tasks in real time on one thread, which starts with the first task. Thread-safe. */
 public final class TimerThread implements Scheduler, AutoCloseable {
     private static final String NAME = "balsa-client-timer";
+    private static final long PLACEHOLDER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, new DaemonThreads(NAME));
 
     private final SuspendAwareClock withSuspends;
+    private volatile long placeholderDueNanos = System.nanoTime();
 
     public TimerThread() {
         this(SuspendAwareClock.SYSTEM);
@@ -42,10 +44,23 @@ public final class TimerThread implements Scheduler, AutoCloseable {
     @Override
     public Runnable arm(Duration delay, Runnable task) {
         try {
+            keepAsleep(delay.toNanos());
             ScheduledFuture<?> armed = executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
             return () -> armed.cancel(false);
         } catch (RejectedExecutionException closed) {
             return () -> {};
+        }
+    }
+
+    /**
+     * The executor wakes its thread for each task that becomes the first in its queue, as the timeout of each call would. So
+     * an empty task stays ahead of those.
+     */
+    private void keepAsleep(long delayNanos) {
+        long nowNanos = System.nanoTime();
+        if (delayNanos > PLACEHOLDER_NANOS && nowNanos - placeholderDueNanos >= 0) {
+            placeholderDueNanos = nowNanos + PLACEHOLDER_NANOS;
+            var _ = executor.schedule(() -> {}, PLACEHOLDER_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 
