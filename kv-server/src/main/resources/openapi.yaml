@@ -1847,6 +1847,10 @@ paths:
           in: header
           description: With `true`, a stream has a `heartbeat` event at its start and after 1.5 seconds of silence, so that a client can detect a hung server.
           schema: {type: string, enum: ['true', 'false']}
+        - name: Watch-Pages
+          in: header
+          description: With `true`, an `application/x-ndjson` stream may send keys of the initial state in `page` events, which take less time to encode and decode.
+          schema: {type: string, enum: ['true', 'false']}
         - name: Raft-Topology
           in: header
           description: With `true`, a stream has a `topology` event at its start, and whenever the leader or the members change.
@@ -3716,7 +3720,7 @@ components:
       type: object
       required: [type]
       properties:
-        type: {type: string, enum: [put, delete, lock, progress, compacted, no-leader, heartbeat, topology]}
+        type: {type: string, enum: [put, delete, lock, progress, compacted, no-leader, heartbeat, topology, page]}
         revision: {$ref: '#/components/schemas/Revision'}
         key: {type: string, minLength: 1}
         keyEncoding: {$ref: '#/components/schemas/KeyEncoding'}
@@ -3737,6 +3741,7 @@ components:
         leaderUrl: {description: The leader's advertised URL., type: [string, 'null']}
         memberUrls: {description: The advertised URLs of the members., type: array, items: {type: string}}
         clusterId: {type: string}
+        page: {description: A `BinaryPage` in base64. Its revision and cursor have no meaning here., type: string}
       if: {type: object}
       then:
         properties: {more: {const: true}}
@@ -3769,6 +3774,10 @@ components:
             required: [type]
             propertyNames: {enum: [type]}
             properties: {type: {const: heartbeat}}
+          - title: Keys of the initial state; sent only with Watch-Pages
+            required: [type, page]
+            propertyNames: {enum: [type, page]}
+            properties: {type: {const: page}}
           - title: The leader and the members; sent only with Raft-Topology
             required: [type, term, leaderUrl, memberUrls, clusterId]
             propertyNames: {enum: [type, term, leaderUrl, memberUrls, clusterId]}

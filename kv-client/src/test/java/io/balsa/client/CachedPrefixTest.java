@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.internal.routing.RoutingInternals;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -56,6 +59,42 @@ final class CachedPrefixTest {
         assertThat(cached.snapshot()).hasSize(2).isSameAs(cached.snapshot());
         assertThatThrownBy(() -> cached.snapshot().clear()).isInstanceOf(UnsupportedOperationException.class);
         assertThat(cached.staleFor()).isLessThan(LONG);
+    }
+
+    @Test
+    void cacheLoadsPagesAndDiscardsThoseOfABrokenListing() throws Exception {
+        CachedPrefix cached = cached((_, out) -> {
+            switch (count.incrementAndGet()) {
+                case 1 ->
+                    out.raw(page("app/gone"))
+                            .raw("{\"type\":\"page\",\"page\":\"?\"}\n")
+                            .progress(50)
+                            .hang();
+                default ->
+                    out.raw(page("app/a"))
+                            .putMore(7, "app/b")
+                            .raw(page("app/c"))
+                            .progress(57)
+                            .hang();
+            }
+        });
+
+        assertThat(cached.snapshot().keySet()).extracting(Key::toString).containsExactly("app/a", "app/b", "app/c");
+        assertThat(cached.get("app/c")).hasValue(new KeyValue(Key.of("app/c"), ByteBuffer.allocate(0), 1, 2, 3, 4));
+        assertThat(cached.revision()).isEqualTo(57);
+    }
+
+    /** Returns the event for a page with one key, whose value is empty. */
+    private static String page(String key) {
+        ByteBuffer page = ByteBuffer.allocate(60 + key.length()).put("#BP1".getBytes(StandardCharsets.US_ASCII));
+        page.putLong(0)
+                .putInt(0)
+                .putInt(1)
+                .putInt(key.length())
+                .put(Key.of(key).bytes())
+                .putInt(0);
+        page.putLong(1).putLong(2).putLong(3).putLong(4);
+        return "{\"type\":\"page\",\"page\":\"" + Base64.getEncoder().encodeToString(page.array()) + "\"}\n";
     }
 
     @Test

@@ -219,7 +219,7 @@ public final class Server implements AutoCloseable {
     }
 
     private long queuedResultBytes() {
-        return shared.budgets().memory().queuedBytes();
+        return shared.budgets().memory().queuedBytes() + watches.queuedBytes();
     }
 
     private void registerMetrics(int quarantineCount, ExposureCheck exposure) {

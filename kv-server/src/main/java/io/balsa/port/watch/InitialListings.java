@@ -11,17 +11,21 @@ import io.balsa.kv.QueryResult;
 import io.balsa.node.Consistency;
 import io.balsa.node.Node;
 import io.balsa.node.ReadResult;
+import io.balsa.node.ResultSizes;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Delivers the current keys and lock holders to new watches, a few pages at a time to limit the load on the Raft
- * thread. Owned by the thread of a {@link WatchLoop}.
+ * thread. While the pages are small, more of them share a trip to that thread, as when a fleet reconnects. Owned by the thread of a {@link WatchLoop}.
  */
 final class InitialListings {
-    private static final int PAGES_MAX = 2;
+    private static final int LARGE_PAGES_MAX = 2;
+    private static final int SMALL_PAGES_MAX = 64;
+    private static final long SMALL_PAGE_BYTES_MAX = 8 << 10;
     private static final int PAGE_KEYS_MAX = 500;
     private static final long PAGE_BYTES_MAX = 128 << 10;
     private static final int PAGE_LOCKS_MAX = (int) (PAGE_BYTES_MAX / LeaseCommand.HOLDER_BYTES_MAX);
@@ -32,13 +36,18 @@ final class InitialListings {
     private final Predicate<Watch> allowed;
     private final Consumer<Watch> listed;
     private final ArrayDeque<Watch> waiting = new ArrayDeque<>();
+    private final AtomicLong queuedBytes;
     private int inFlight;
+    private int inFlightMax = LARGE_PAGES_MAX;
 
     /**
+     * @param queuedBytes counts the pages that have been read, but not delivered
      * @param allowed whether a watch is still authorized to receive the page that was just read
      * @param listed receives each watch whose listing is complete, as of {@link Watch#revision} or later
      */
-    InitialListings(Node node, Executor thread, Predicate<Watch> allowed, Consumer<Watch> listed) {
+    InitialListings(
+            Node node, Executor thread, AtomicLong queuedBytes, Predicate<Watch> allowed, Consumer<Watch> listed) {
+        this.queuedBytes = queuedBytes;
         this.allowed = allowed;
         this.node = node;
         this.thread = thread;
@@ -64,16 +73,16 @@ final class InitialListings {
 
     /** Starts reading the next page for waiting watches. Also called at every tick, to retry rejected reads. */
     void startReads() {
-        while (inFlight < PAGES_MAX && !waiting.isEmpty()) {
+        while (inFlight < inFlightMax && !waiting.isEmpty()) {
             Watch watch = waiting.remove();
             if (watch.phase == Watch.Phase.LISTING) {
                 inFlight++;
                 // A stale read suffices: the watch began with a linearizable read, and the local state only advances.
-                node.read(
-                        next(watch),
-                        Consistency.STALE,
-                        TIMEOUT_MILLIS,
-                        result -> thread.execute(() -> onPage(watch, result)));
+                node.read(next(watch), Consistency.STALE, TIMEOUT_MILLIS, result -> {
+                    long bytes = result instanceof ReadResult.Served served ? ResultSizes.of(served.result()) : 0;
+                    queuedBytes.addAndGet(bytes);
+                    thread.execute(() -> onPage(watch, result, bytes));
+                });
             }
         }
     }
@@ -100,8 +109,11 @@ final class InitialListings {
                 : new Query.Get(Key.of(selector.bytes()));
     }
 
-    private void onPage(Watch watch, ReadResult result) {
+    private void onPage(Watch watch, ReadResult result, long bytes) {
+        queuedBytes.addAndGet(-bytes);
         inFlight--;
+        boolean isSmall = result instanceof ReadResult.Served && bytes <= SMALL_PAGE_BYTES_MAX;
+        inFlightMax = isSmall ? Math.min(inFlightMax + 1, SMALL_PAGES_MAX) : LARGE_PAGES_MAX;
         if (!(result instanceof ReadResult.Served served)) {
             waiting.add(watch); // Retried at the next tick.
             return;
@@ -121,7 +133,10 @@ final class InitialListings {
         watch.lastKey = null;
         switch (page) {
             case QueryResult.Page items -> {
-                items.items().forEach(item -> deliver(watch, item));
+                // The keys of a later selector may have been listed already.
+                if (watch.selector > 0 || !watch.watcher.takePage(items)) {
+                    items.items().forEach(item -> deliver(watch, item));
+                }
                 watch.lastKey = items.last();
             }
             case QueryResult.One one when one.keyValue() != null -> deliver(watch, one.keyValue());

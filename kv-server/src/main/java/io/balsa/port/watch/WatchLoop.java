@@ -68,6 +68,7 @@ public final class WatchLoop {
         this.listings = new InitialListings(
                 node,
                 thread,
+                watches.queuedBytes,
                 watch -> !closeIfDenied(watch, node.access()),
                 watch -> catchUpFrom(watch, watch.revision));
         this.replays =

@@ -1,5 +1,7 @@
 package io.balsa.port.watch;
 
+import io.balsa.kv.QueryResult;
+
 /**
  * Receives the events of a {@link Watch} on the thread of its {@link WatchLoop}. It may close the watch at any time.
  */
@@ -16,6 +18,11 @@ public interface Watcher {
      * @param more true if the client cannot resume from here, because the revision or the initial state is incomplete
      */
     void changed(WatchEvent change, boolean more);
+
+    /** Offers a whole page of the initial listing. If this returns false, {@link #changed} gets each of its entries. */
+    default boolean takePage(QueryResult.Page page) {
+        return false;
+    }
 
     /** Reports that all changes up to {@code revision} have been delivered. */
     void progress(long revision);

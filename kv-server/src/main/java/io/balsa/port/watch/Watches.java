@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /** All watches of a server, and the change log that they read. Thread-safe. */
@@ -17,6 +18,8 @@ public final class Watches {
     private static final long UNWATCHED_BYTES = 4 << 20;
 
     private static final long UNWATCHED_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    final AtomicLong queuedBytes = new AtomicLong();
 
     private final ChangeLog log;
     private final long logBytesMax;
@@ -100,6 +103,11 @@ public final class Watches {
         if (open.get() == 0 && clockMillis.getAsLong() - watchedMillis > UNWATCHED_MILLIS) {
             log.setBytesMax(Math.min(logBytesMax, UNWATCHED_BYTES));
         }
+    }
+
+    /** Returns the size of the initial listings' pages that wait for their threads. */
+    public long queuedBytes() {
+        return queuedBytes.get();
     }
 
     public int size() {

@@ -265,6 +265,58 @@ class WatchLoopTest {
     }
 
     @Test
+    void smallListingsShareTheirTripsToTheRaftThread() {
+        put("a/1", "x");
+
+        assertThat(passesToList(1_000)).isLessThan(50);
+    }
+
+    @Test
+    void largeListingsAreReadTwoAtATimeAlsoAfterSmallOnes() {
+        put("a/1", "x");
+        var _ = passesToList(1_000);
+        put("a/1", "x".repeat(9_000));
+
+        assertThat(passesToList(1_000)).isGreaterThan(900);
+    }
+
+    @Test
+    void pagesCountAsQueuedUntilTheyAreDelivered() {
+        put("a/1", "x".repeat(9_000));
+        CheckedWatcher watcher = watcher(prefix("a/"), -1, true);
+        watcher.credit(Integer.MAX_VALUE);
+        Objects.requireNonNull(loop.watch(prefix("a/"), -1, true, watcher)).start(-1);
+
+        long bytesMax = 0;
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+            bytesMax = Math.max(bytesMax, watches.queuedBytes());
+        }
+
+        assertThat(bytesMax).isBetween(9_000L, 10_000L);
+        assertThat(watches.queuedBytes()).isZero();
+    }
+
+    /** Starts watches with a listing of one key. A pass runs the queued tasks, and a read takes two. */
+    private int passesToList(int count) {
+        List<CheckedWatcher> watchers = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            CheckedWatcher watcher = watcher(prefix("a/"), -1, true);
+            watcher.credit(Integer.MAX_VALUE);
+            Objects.requireNonNull(loop.watch(prefix("a/"), -1, true, watcher)).start(-1);
+            watchers.add(watcher);
+        }
+        int passes = 0;
+        for (; !tasks.isEmpty(); passes++) {
+            for (int queued = tasks.size(); queued > 0; queued--) {
+                tasks.remove().run();
+            }
+        }
+        assertThat(watchers).allMatch(watcher -> watcher.events() == 1);
+        return passes;
+    }
+
+    @Test
     void numberOfWatchesIsLimited() {
         List<@Nullable Watch> all = new ArrayList<>();
         for (int i = 0; i <= Watches.WATCHES_MAX; i++) {

@@ -120,7 +120,7 @@ public final class PrefixCache {
         this.view = view;
         listenerThreads = new ListenerThreads(watches::run, this::revision);
         nanoTime = watches.timer::nanoTimeWithSuspends;
-        watch = watches.open(prefix.initial(), new Updater(), this::ended);
+        watch = watches.open(prefix.initialInPages(), new Updater(), this::ended);
     }
 
     /**

@@ -3,6 +3,8 @@ package io.balsa.client.internal.protocol;
 import io.balsa.client.Change;
 import io.balsa.client.KeyValue;
 import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -14,14 +16,18 @@ import tools.jackson.core.JsonToken;
  * @param change the change, or null for other event types
  * @param more whether more changes of the same revision, or more keys of the initial listing, follow
  * @param isServerSlow whether a progress event advises the client to prefer another server
+ * @param page the keys of a page event, otherwise empty
  */
-public record WatchEvent(Type type, long revision, @Nullable Change change, boolean more, boolean isServerSlow) {
+public record WatchEvent(
+        Type type, long revision, @Nullable Change change, boolean more, boolean isServerSlow, List<KeyValue> page) {
     public WatchEvent(Type type, long revision, @Nullable Change change, boolean more) {
-        this(type, revision, change, more, false);
+        this(type, revision, change, more, false, List.of());
     }
 
     public enum Type {
         CHANGE,
+        /** A part of the initial listing. */
+        PAGE,
         PROGRESS,
         COMPACTED,
         NO_LEADER,
@@ -39,8 +45,9 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
             case "put" -> members.change(Change.put(members.item.toKeyValue()));
             case "delete" -> members.change(members.deletion());
             case "lock" -> members.change(members.lockChange());
+            case "page" -> new WatchEvent(Type.PAGE, 0, null, true, false, members.pageItems());
             case "progress" ->
-                new WatchEvent(Type.PROGRESS, members.numbers.need("revision"), null, false, members.slow);
+                new WatchEvent(Type.PROGRESS, members.numbers.need("revision"), null, false, members.slow, List.of());
             case "compacted" -> new WatchEvent(Type.COMPACTED, 0, null, false);
             case "no-leader" -> new WatchEvent(Type.NO_LEADER, 0, null, false);
             case "heartbeat" -> new WatchEvent(Type.HEARTBEAT, 0, null, false);
@@ -56,6 +63,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
         private String type = "";
         private String name = "";
         private String holderValue = "";
+        private String page = "";
         private boolean more;
         private boolean slow;
         private boolean expired;
@@ -66,6 +74,7 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
             switch (member) {
                 case "type" -> type = json.getString();
                 case "name" -> name = json.getString();
+                case "page" -> page = json.getString();
                 case "slow" -> slow = json.getBooleanValue();
                 case "expired" -> expired = json.getBooleanValue();
                 case "more" -> more = json.getBooleanValue();
@@ -82,6 +91,18 @@ public record WatchEvent(Type type, long revision, @Nullable Change change, bool
                 holderValue = json.getString();
             } else {
                 item.read("value", json);
+            }
+        }
+
+        private List<KeyValue> pageItems() throws IOException {
+            try {
+                byte[] bytes = Base64.getDecoder().decode(page);
+                if (!BinaryPage.matches(bytes)) {
+                    throw new IOException("a page event has no page");
+                }
+                return BinaryPage.decode(bytes).items();
+            } catch (IllegalArgumentException malformed) {
+                throw new IOException("a page event is malformed", malformed);
             }
         }
 

@@ -70,7 +70,7 @@ final class SharedStream implements WatchListener {
     void open(Watches watches) {
         if (watch == null) {
             var selectors = topics.stream().map(topic -> topic.selector).toList();
-            watch = watches.open(new WatchRequest(selectors, true, -1, false), this, () -> {});
+            watch = watches.open(new WatchRequest(selectors, true, -1, false, false), this, () -> {});
         }
     }
 

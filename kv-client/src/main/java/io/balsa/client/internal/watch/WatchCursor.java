@@ -82,6 +82,12 @@ final class WatchCursor {
     void accept(WatchEvent event) throws IOException {
         switch (event.type()) {
             case CHANGE -> change(event);
+            case PAGE -> {
+                if (!isListing) {
+                    throw new IOException("a page has arrived outside the initial listing");
+                }
+                event.page().forEach(entry -> buffered.add(Change.put(entry)));
+            }
             case PROGRESS -> progress(event.revision());
             case COMPACTED -> {
                 // Delay the listener's reset until the next event: if the connection ends first, another server may

@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param isInitial whether the existing keys are delivered first
  * @param first the starting revision, or -1 for none
  * @param hasPrevious whether each change includes the previous entry
+ * @param hasPages whether the existing keys may arrive in pages, which is faster, but delays the first of them
  */
-public record WatchRequest(List<Selector> selectors, boolean isInitial, long first, boolean hasPrevious) {
+public record WatchRequest(
+        List<Selector> selectors, boolean isInitial, long first, boolean hasPrevious, boolean hasPages) {
     /** A query parameter that selects a key, prefix or lock. */
     record Selector(String name, @Nullable Key key) {
         /** Returns whether this selects the key or lock of {@code other}. */
@@ -55,22 +57,26 @@ public record WatchRequest(List<Selector> selectors, boolean isInitial, long fir
     }
 
     private static WatchRequest of(String selector, @Nullable Key key) {
-        return new WatchRequest(List.of(new Selector(selector, key)), false, -1, false);
+        return new WatchRequest(List.of(new Selector(selector, key)), false, -1, false, false);
     }
 
     /** Adds the keys of {@code other}, and ignores its other settings. */
     public WatchRequest and(WatchRequest other) {
         List<Selector> both = new ArrayList<>(selectors);
         both.addAll(other.selectors);
-        return new WatchRequest(List.copyOf(both), isInitial, first, hasPrevious);
+        return new WatchRequest(List.copyOf(both), isInitial, first, hasPrevious, hasPages);
     }
 
     public WatchRequest initial() {
-        return new WatchRequest(selectors, true, first, hasPrevious);
+        return new WatchRequest(selectors, true, first, hasPrevious, hasPages);
+    }
+
+    public WatchRequest initialInPages() {
+        return new WatchRequest(selectors, true, first, hasPrevious, true);
     }
 
     public WatchRequest from(long revision) {
-        return new WatchRequest(selectors, isInitial, revision, hasPrevious);
+        return new WatchRequest(selectors, isInitial, revision, hasPrevious, hasPages);
     }
 
     WatchRequest fromNow() {
@@ -78,7 +84,7 @@ public record WatchRequest(List<Selector> selectors, boolean isInitial, long fir
     }
 
     public WatchRequest withPrevious() {
-        return new WatchRequest(selectors, isInitial, first, true);
+        return new WatchRequest(selectors, isInitial, first, true, hasPages);
     }
 
     /** Builds the watch request, starting at revision {@code next}, or without a starting revision if that is -1. */
@@ -91,8 +97,9 @@ public record WatchRequest(List<Selector> selectors, boolean isInitial, long fir
         target.with("from", (Object) (next < 0 ? null : next))
                 .flag("initial", isInitial)
                 .flag("previous", hasPrevious);
-        return Operation.getRequest(target)
+        HttpTransport.Request request = Operation.getRequest(target)
                 .with(Map.of("Accept", "application/x-ndjson", "Watch-Heartbeat", "true", "Raft-Topology", "true"));
+        return hasPages ? request.with(Map.of("Watch-Pages", "true")) : request;
     }
 
     @Override

@@ -413,7 +413,8 @@ public final class WatchSession extends Supervisor.Task implements Watch {
             watches.discovery.announced(cluster, server, new String(line, StandardCharsets.UTF_8));
             return;
         }
-        boolean isDelivered = event.type() == WatchEvent.Type.CHANGE && (netChanges == null || !netChanges.isLoading());
+        boolean isDelivered = (event.type() == WatchEvent.Type.CHANGE || event.type() == WatchEvent.Type.PAGE)
+                && (netChanges == null || !netChanges.isLoading());
         if (!hasStartingPoint && (event.type() == WatchEvent.Type.PROGRESS || isDelivered)) {
             hasStartingPoint = true;
 

@@ -23,6 +23,7 @@ import io.balsa.port.http.server.Problem;
 import io.balsa.port.http.server.Refused;
 import io.balsa.port.http.server.Routes;
 import io.balsa.port.http.server.Service;
+import io.balsa.port.http.support.BinaryPage;
 import io.balsa.port.http.support.HistoryProblems;
 import io.balsa.port.http.support.KeyJson;
 import io.balsa.port.http.support.NodeGateway;

@@ -17,6 +17,7 @@ public final class RequestHead {
     private static final CharSequence FORWARD = Headers.of("Raft-Forward");
     private static final CharSequence TOPOLOGY = Headers.of("Raft-Topology");
     private static final CharSequence HEARTBEAT = Headers.of("Watch-Heartbeat");
+    private static final CharSequence PAGES = Headers.of("Watch-Pages");
     private static final CharSequence IDEMPOTENCY_KEY = Headers.of("Idempotency-Key");
     private static final CharSequence IDEMPOTENCY_SINCE = Headers.of("Idempotency-Since");
     private static final CharSequence IF_FENCE = Headers.of("If-Fence");
@@ -176,6 +177,11 @@ public final class RequestHead {
     /** Returns whether {@code Watch-Heartbeat} is set. */
     public boolean wantsHeartbeats() {
         return "true".equalsIgnoreCase(last(HEARTBEAT));
+    }
+
+    /** Returns whether {@code Watch-Pages} is set. */
+    public boolean wantsPages() {
+        return "true".equalsIgnoreCase(last(PAGES));
     }
 
     /** Returns whether {@code Raft-Topology} is set. */

@@ -2,13 +2,16 @@ package io.balsa.port.http.watch;
 
 import io.balsa.kv.Change;
 import io.balsa.kv.KeyValue;
+import io.balsa.kv.QueryResult;
 import io.balsa.port.http.server.JsonBuffer;
+import io.balsa.port.http.support.BinaryPage;
 import io.balsa.port.http.support.CommonParameters;
 import io.balsa.port.http.support.KeyJson;
 import io.balsa.port.http.support.Topology;
 import io.balsa.port.watch.WatchEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 
 /**
  * Encodes watch events as JSON lines or Server-Sent Events. Client data cannot break the framing, because JSON escapes
@@ -18,6 +21,8 @@ final class WatchEventEncoder {
     private static final String PUT = "put";
     private static final String DELETE = "delete";
     private static final String LOCK = "lock";
+    private static final byte[] PAGE_START = "{\"type\":\"page\",\"page\":\"".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PAGE_END = "\"}\n".getBytes(StandardCharsets.US_ASCII);
 
     private final JsonBuffer json = new JsonBuffer();
 
@@ -54,6 +59,16 @@ final class WatchEventEncoder {
             json.field("more", true);
         }
         return end(type, asEvent, more ? -1 : change.revision());
+    }
+
+    /** Encodes a part of the initial listing as a line of JSON, which starts at position 0. */
+    ByteBuffer page(QueryResult.Page page) {
+        ByteBuffer base64 = Base64.getEncoder().encode(BinaryPage.encode(page, ""));
+        return ByteBuffer.allocate(PAGE_START.length + base64.remaining() + PAGE_END.length)
+                .put(PAGE_START)
+                .put(base64)
+                .put(PAGE_END)
+                .flip();
     }
 
     ByteBuffer progress(long revision, boolean isSlow, boolean asEvent) {

@@ -133,6 +133,7 @@ public final class WatchService implements Service {
                 asEvents,
                 previous,
                 exchange.head().wantsHeartbeats(),
+                exchange.head().wantsPages() && !asEvents,
                 exchange.head().wantsTopology() ? responses.topology::current : () -> "",
                 responses::isSlowFollower,
                 () -> responses.deniedInPart(exchange, null, responses.user(exchange) != null, RoutePermission.WATCH),

@@ -1,5 +1,7 @@
 package io.balsa.port.http.watch;
 
+import io.balsa.kv.QueryResult;
+import io.balsa.port.admission.ResponseMemory;
 import io.balsa.port.http.server.ResponseStream;
 import io.balsa.port.watch.Watch;
 import io.balsa.port.watch.WatchEvent;
@@ -19,10 +21,14 @@ final class WatchStream implements ResponseStream.Source, Watcher {
 
     private static final long HEARTBEAT_MILLIS = 1_500;
 
+    /** A larger write needs room in the memory budget, and ends the stream if there is none. */
+    private static final int SLICE_BYTES = ResponseMemory.LARGE_BYTES / 2;
+
     private final WatchEventEncoder encoder;
     private final boolean asEvents;
     private final boolean previous;
     private final boolean hasHeartbeats;
+    private final boolean takesPages;
     private final Supplier<String> topology;
     private final Runnable auditDenial;
     private final BooleanSupplier isServerSlow;
@@ -39,6 +45,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
             boolean asEvents,
             boolean previous,
             boolean hasHeartbeats,
+            boolean takesPages,
             Supplier<String> topology,
             BooleanSupplier isServerSlow,
             Runnable auditDenial,
@@ -47,6 +54,7 @@ final class WatchStream implements ResponseStream.Source, Watcher {
         this.asEvents = asEvents;
         this.previous = previous;
         this.hasHeartbeats = hasHeartbeats;
+        this.takesPages = takesPages;
         this.topology = topology;
         this.auditDenial = auditDenial;
         this.isServerSlow = isServerSlow;
@@ -132,6 +140,21 @@ final class WatchStream implements ResponseStream.Source, Watcher {
     @Override
     public void changed(WatchEvent change, boolean more) {
         write(encoder.change(change, asEvents, more, previous && watch != null && !watch.hasCompactedPrevious(change)));
+    }
+
+    /** Leaves large values to {@link #changed}, so that the memory budget can refuse them. */
+    @Override
+    public boolean takePage(QueryResult.Page page) {
+        if (!takesPages
+                || page.items().isEmpty()
+                || page.items().stream().anyMatch(item -> item.value().remaining() > SLICE_BYTES)) {
+            return false;
+        }
+        ByteBuffer line = encoder.page(page);
+        for (int from = 0; from < line.limit(); from += SLICE_BYTES) {
+            write(line.slice(from, Math.min(SLICE_BYTES, line.limit() - from)));
+        }
+        return true;
     }
 
     @Override

@@ -14,8 +14,10 @@ import io.balsa.port.watch.Selection;
 import io.balsa.port.watch.Watch;
 import io.balsa.port.watch.WatchLoop;
 import io.balsa.port.watch.Watches;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,6 +69,36 @@ class WatchContractTest {
                     .startsWith("heartbeat")
                     .containsOnlyOnce("progress");
         }
+    }
+
+    @Test
+    void initialStateArrivesInPagesOnRequest() {
+        String value = "x".repeat(15_000);
+        put("paged/a", value);
+        long last = put("paged/b", value);
+        try (EventReader events = inPages("prefix=paged/&prefix=paged/b", LINES)) {
+            byte[] page = Base64.getDecoder().decode(data(events).path("page").asString());
+
+            assertThat(new String(page, StandardCharsets.ISO_8859_1))
+                    .startsWith("#BP1")
+                    .containsSubsequence("paged/a", value, "paged/b", value);
+            assertThat(events.next(1)).containsExactly("progress " + last);
+        }
+    }
+
+    @Test
+    void largeValuesAndServerSentEventsAreNotPaged() {
+        put("unpaged/large", "x".repeat(40_000));
+        put("unpaged/small", "x");
+        try (EventReader large = inPages("prefix=unpaged/large", LINES);
+                EventReader small = inPages("prefix=unpaged/small", "text/event-stream")) {
+            assertThat(data(large).path("key").asString()).isEqualTo("unpaged/large");
+            assertThat(data(small).path("key").asString()).isEqualTo("unpaged/small");
+        }
+    }
+
+    private static EventReader inPages(String selection, String accept) {
+        return new EventReader(server, "/v1/watch?initial&" + selection, "Accept", accept, "Watch-Pages", "true");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.balsa.port.http.keys;
+package io.balsa.port.http.support;
 
 import io.balsa.kv.KeyValue;
 import io.balsa.kv.QueryResult;
@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
  *
  * The cursor, a key and a value each start with their length (4).
  */
-final class BinaryPage {
-    static final String CONTENT_TYPE = "application/vnd.balsa.page";
+public final class BinaryPage {
+    public static final String CONTENT_TYPE = "application/vnd.balsa.page";
 
     private static final byte[] MAGIC = "#BP1".getBytes(StandardCharsets.US_ASCII);
     private static final int ITEM_BYTES = 2 * Integer.BYTES + 4 * Long.BYTES;
@@ -24,7 +24,7 @@ final class BinaryPage {
     private BinaryPage() {}
 
     /** @param cursor empty for the last page */
-    static ByteBuffer encode(QueryResult.Page page, String cursor) {
+    public static ByteBuffer encode(QueryResult.Page page, String cursor) {
         int size = MAGIC.length + Long.BYTES + 2 * Integer.BYTES + cursor.length();
         for (KeyValue item : page.items()) {
             size += ITEM_BYTES + item.key().sharedBytes().length + item.value().remaining();
