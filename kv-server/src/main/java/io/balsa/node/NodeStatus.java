@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable view of a server's status, refreshed at every tick.
+ * An immutable view of a server's status, refreshed at every tick and before the Raft loop sleeps.
  *
  * @param comparisons the results of comparing this server's state hash with those of its peers
  * @param membership the latest membership in this server's log, whether committed or not

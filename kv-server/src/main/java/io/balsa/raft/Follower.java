@@ -97,6 +97,17 @@ final class Follower extends RaftRole {
         }
     }
 
+    /**
+     * Sleeps only until the next heartbeat is overdue, and not until the election timeout. A pause during a sleep cannot be told from the
+     * sleep, and must leave time to read the leader's messages.
+     */
+    @Override
+    int idleTicks() {
+        return leader == null || leaderDisconnected
+                ? 0
+                : Math.min(raft.config().heartbeatTicks() + 1 - ticksSinceLeader, ticksUntilElection - 2);
+    }
+
     private boolean isLearner() {
         Member self = raft.membership().member(raft.self());
         return self != null && !self.isVoter() && raft.mayVote();

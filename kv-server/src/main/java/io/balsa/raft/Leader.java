@@ -109,6 +109,20 @@ final class Leader extends RaftRole {
         ticksUntilHeartbeat--;
     }
 
+    @Override
+    int idleTicks() {
+        if (!isSettled()) {
+            return 0;
+        }
+        for (Progress progress : peers.values()) {
+            if (progress.transfer != null || progress.logLoss.isConfirmed()) {
+                return 0;
+            }
+        }
+        long untilStepDown = raft.config().electionTicksMin() - ticksSinceMajority(Progress::elapsedTicksSinceContact);
+        return Math.clamp(untilStepDown, 0, Math.max(0, ticksUntilHeartbeat)) - 1;
+    }
+
     void missedTicks(int ticks) {
         for (Progress progress : peers.values()) {
             progress.missedTicks(ticks);

@@ -85,6 +85,14 @@ public final class Raft {
     }
 
     /**
+     * Returns how many of the next ticks cause no heartbeat and no change of role. The caller may delay these, if it passes them before
+     * any other input.
+     */
+    public int idleTicks() {
+        return Math.max(0, role.idleTicks());
+    }
+
+    /**
      * Reports ticks that passed while this server was blocked or paused. They start no election, because the leader's
      * messages may be waiting to be read.
      */

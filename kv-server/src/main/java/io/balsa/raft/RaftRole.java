@@ -14,6 +14,11 @@ abstract sealed class RaftRole permits Follower, PreCandidate, Candidate, Leader
 
     abstract void tick();
 
+    /** See {@link Raft#idleTicks}. The result may be negative. */
+    int idleTicks() {
+        return 0;
+    }
+
     /** Returns the leader of the current term, or null if it is unknown. */
     @Nullable
     NodeId leader() {

@@ -13,6 +13,7 @@ import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.LmdbJournal;
 import io.balsa.storage.Store;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Records leader changes and their causes in the election journal, the metrics and the log. */
 final class LeadershipMonitor implements AutoCloseable {
@@ -45,8 +46,8 @@ final class LeadershipMonitor implements AutoCloseable {
     }
 
     /** Starts detecting process pauses. */
-    void start() {
-        pauseDetector.start();
+    void start(BooleanSupplier isIdle) {
+        pauseDetector.start(isIdle);
     }
 
     SpeedMeter speed() {

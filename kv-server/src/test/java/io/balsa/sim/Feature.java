@@ -65,7 +65,10 @@ enum Feature {
     PERMITS,
 
     /** The servers come to support command version 12, with which history leaves values unrecorded. */
-    UNRECORDED_VALUES;
+    UNRECORDED_VALUES,
+
+    /** Idle servers sleep through ticks. */
+    SLEEP;
 
     static final Set<Feature> ALL = Set.of(values());
 }

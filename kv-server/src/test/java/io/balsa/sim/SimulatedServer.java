@@ -12,6 +12,7 @@ import io.balsa.node.VoterRecorder;
 import io.balsa.node.loop.Compaction;
 import io.balsa.node.loop.Input;
 import io.balsa.node.loop.RaftLoop;
+import io.balsa.node.loop.Ticker;
 import io.balsa.raft.EntryId;
 import io.balsa.raft.Envelope;
 import io.balsa.raft.HardState;
@@ -28,13 +29,14 @@ import io.balsa.report.elections.PauseHistory;
 import io.balsa.report.health.SpeedMeter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A machine with a persistent disk and a process that runs the production {@link RaftLoop}. Turns are scheduled as in
- * {@code RaftThread}: on input and on each tick, never overlapping, with one late tick after a pause.
+ * {@code RaftThread}: on input and when the {@link Ticker} wakes up, never overlapping, with one late tick after a pause.
  */
 final class SimulatedServer implements SimulatedDisk.Hooks {
     /** The volatile state of one server process, from its start to its crash. */
@@ -53,7 +55,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
 
         private List<Input> inbox = new ArrayList<>();
         final SpeedMeter speed = new SpeedMeter();
-        private long nextTickMicros;
+        private Ticker ticker;
         private long freeAtMicros;
         private long nextTurnMicros = Long.MAX_VALUE;
         private boolean hasMoreWork;
@@ -66,6 +68,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 ElectionJournal journal,
                 SimulatedSnapshots snapshots,
                 SimulatedWatches watches,
+                Ticker ticker,
                 int number) {
             this.raft = raft;
             this.loop = loop;
@@ -74,6 +77,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
             this.journal = journal;
             this.snapshots = snapshots;
             this.watches = watches;
+            this.ticker = ticker;
             this.number = number;
         }
     }
@@ -190,11 +194,11 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
                 simulation.faults.timeouts,
                 simulation.budget,
                 random.nextLong(Long.MAX_VALUE / 2));
-        Incarnation started = new Incarnation(raft, loop, machine, state, journal, snapshots, watches, ++processes);
+        long now = simulation.scheduler.nowMicros();
+        Incarnation started = new Incarnation(
+                raft, loop, machine, state, journal, snapshots, watches, new Ticker(now, tickMicros), ++processes);
         process = started;
         watches.started(started);
-        long now = simulation.scheduler.nowMicros();
-        started.nextTickMicros = now + tickMicros;
         turnMicros = 0;
         simulation.trace.add(() -> id + " starts with " + disk.hardState() + ", log " + disk.last() + ", applied "
                 + machine.lastApplied());
@@ -431,15 +435,7 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
         long now = simulation.scheduler.nowMicros();
         List<Input> inputs = running.inbox;
         running.inbox = new ArrayList<>();
-        if (now >= running.nextTickMicros) {
-            inputs.add(RaftLoop::tick);
-            int missed = (int) ((now - running.nextTickMicros) / tickMicros);
-            if (missed > 0 && simulation.allows(Feature.SLOW_SERVERS)) {
-                inputs.add(0, loop -> loop.missedTicks(missed));
-                running.nextTickMicros += missed * tickMicros;
-            }
-            running.nextTickMicros = Math.max(running.nextTickMicros + tickMicros, now);
-        }
+        addTicks(running, inputs, now);
         if (noticeDueMicros(running) == now) {
             inputs.add(RaftLoop::sendCommitNotice);
             simulation.count("commit notice");
@@ -468,8 +464,37 @@ final class SimulatedServer implements SimulatedDisk.Hooks {
             running.freeAtMicros = now + turnMicros;
         }
         boolean busy = running.hasMoreWork || !running.inbox.isEmpty();
-        schedule(running, busy ? now : Math.min(running.nextTickMicros, noticeDueMicros(running)));
+        if (!running.hasMoreWork && simulation.allows(Feature.SLEEP)) {
+            running.ticker.sleep(running.loop.idleTicks());
+        }
+        schedule(running, busy ? now : Math.min(running.ticker.wakeUp(), noticeDueMicros(running)));
         turnMicros = 0;
+    }
+
+    private void addTicks(Incarnation running, List<Input> inputs, long now) {
+        long wakeUp = running.ticker.wakeUp();
+        if (!simulation.allows(Feature.SLOW_SERVERS)) {
+            if (now >= wakeUp) {
+                inputs.add(RaftLoop::tick);
+                running.ticker = new Ticker(Math.max(wakeUp, now - tickMicros), tickMicros);
+            }
+            return;
+        }
+        int slept = running.ticker.sleptTicks(now);
+        running.ticker.addTicks(inputs, now, 1);
+        if (slept > 0) {
+            String role = running.raft.role();
+            NodeId leader = running.raft.leader();
+            simulation.count(role + " slept");
+            inputs.add(
+                    slept,
+                    _ -> SimulationFailure.require(
+                            role.equals(running.raft.role()) && Objects.equals(leader, running.raft.leader()),
+                            "NoTimeoutDuringSleep",
+                            "%s has slept through a timeout as a %s",
+                            id,
+                            role));
+        }
     }
 
     /** Returns when the process needs a turn for a commit notice, or {@link Long#MAX_VALUE}. */

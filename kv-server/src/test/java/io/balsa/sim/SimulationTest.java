@@ -50,6 +50,8 @@ class SimulationTest {
                         "permit taken from the queue",
                         "write lock taken",
                         "commit notice",
+                        "leader slept",
+                        "follower slept",
                         "turn during a flush",
                         "flush awaited",
                         "applied ahead of the disk",

@@ -50,6 +50,7 @@ public final class BugZoo {
         bugs.addAll(SlowServerBugs.all());
         bugs.addAll(LogLossBugs.all());
         bugs.addAll(CommitNoticeBugs.all());
+        bugs.addAll(SleepBugs.all());
         bugs.addAll(histories());
         return List.copyOf(bugs);
     }

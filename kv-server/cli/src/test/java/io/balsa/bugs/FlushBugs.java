@@ -74,7 +74,7 @@ final class FlushBugs {
                                 "the ticks missed during a blocking write are replayed",
                                 CATEGORY,
                                 "node.loop.TurnSchedulingTest.missedTicksStartNoElection")
-                        .by("node/loop/RaftThread.java", "Math.min(due, loop.heartbeatTicks) : 1", "due : due"),
+                        .by("node/loop/Ticker.java", "Math.min(due - slept, lateTicksMax)", "due - slept"),
                 Bug.tested("the log is closed during a flush", CATEGORY, STORAGE_TEST + "closeCompletesTheFlush")
                         .by("storage/log/LmdbLog.java", "appending.finish();", ""),
                 Bug.tested(

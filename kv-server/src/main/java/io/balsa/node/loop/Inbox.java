@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * out messages. Lease renewals have a higher limit than other requests.
  */
 final class Inbox {
-    private static final long NONE = -1;
+    static final long NONE = -1;
 
     private final int requestsMax;
     private final int messagesMax;

@@ -43,6 +43,8 @@ final class LockWaits implements LockListener {
      */
     private final List<Long> moved = new ArrayList<>();
 
+    private long firstDeadlineTick = Long.MAX_VALUE;
+
     LockWaits(Raft raft, KvStateMachine stateMachine, Proposals proposals, AbandonedWaiters abandoned) {
         this.raft = raft;
         this.stateMachine = stateMachine;
@@ -53,6 +55,11 @@ final class LockWaits implements LockListener {
 
     int size() {
         return waits.size();
+    }
+
+    /** Returns a tick before which no wait times out. */
+    long firstDeadlineTick() {
+        return firstDeadlineTick;
     }
 
     void add(long lease, LockWait kind, long tick, int timeoutTicks, Consumer<ReadResult> reply) {
@@ -74,6 +81,7 @@ final class LockWaits implements LockListener {
             reject(reply, Refusal.BUSY);
         } else {
             waits.put(lease, new Wait(kind, tick + timeoutTicks, reply));
+            firstDeadlineTick = Math.min(firstDeadlineTick, tick + timeoutTicks);
             if (kind == LockWait.SERVER_RENEWED) {
                 extendQueueEntry(queueEntry, (long) timeoutTicks * Timeouts.TICK_MILLIS);
             }
@@ -146,10 +154,13 @@ final class LockWaits implements LockListener {
     /** Removes abandoned queue entries, and responds to each timed-out request with the status of its entry. */
     void expire(long tick) {
         abandoned.sweep(tick, raft.isLeader(), waits::containsKey);
+        firstDeadlineTick = Long.MAX_VALUE;
         waits.entrySet().removeIf(wait -> {
             boolean isExpired = wait.getValue().deadlineTick() <= tick;
             if (isExpired) {
                 respond(wait.getValue().reply(), queueEntry(wait.getKey()));
+            } else {
+                firstDeadlineTick = Math.min(firstDeadlineTick, wait.getValue().deadlineTick());
             }
             return isExpired;
         });

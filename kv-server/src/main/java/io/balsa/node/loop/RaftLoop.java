@@ -45,6 +45,7 @@ import io.balsa.raft.Transition;
 import io.balsa.raft.Vote;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,9 @@ public final class RaftLoop {
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final int EXPIRE_TICKS = 5;
+
+    /** Keeps a sleep far shorter than what the stall guard, the probes and the lease clock take for a blocked loop. */
+    private static final int IDLE_TICKS_MAX = 6;
 
     /** The maximum total size of the committed entries that one loop iteration reads from the log. */
     private static final long APPLY_BYTES_MAX = 4 << 20;
@@ -93,6 +97,10 @@ public final class RaftLoop {
     private final CommitNotices notices;
     private final LeaderTracker leader;
     private long tick;
+
+    /** The last tick after which the loop did more than exchange heartbeats. */
+    private long busyTick;
+
     private long nextExpiryTick = EXPIRE_TICKS;
     private boolean stopped;
     private boolean isDataMissing;
@@ -204,6 +212,9 @@ public final class RaftLoop {
         reads.requestReadIndex(tick, leader.hasFoundLeader());
         trackMembership();
         Ready ready = raft.takeReady(applier.wantsEntries() ? APPLY_BYTES_MAX : 0);
+        if (ready.needsWrite() || !ready.committed().isEmpty()) {
+            busyTick = tick;
+        }
         checkLogLoss();
         checkDivergence();
         send(ready.messages());
@@ -404,6 +415,22 @@ public final class RaftLoop {
         raft.missedTicks(ticks);
     }
 
+    /**
+     * Returns how many of the next ticks may run late, because nothing is due at them unless an input arrives first. Call it only after a
+     * turn that has left no work. Housekeeping, such as compaction, may wait for the end of that sleep.
+     */
+    public int idleTicks() {
+        if (busyTick == tick
+                || writer.isFlushing()
+                || stateMachine.lastApplied() < raft.lastLog().index()
+                || writes.size() + admission.size() + reads.size() > 0) {
+            return 0;
+        }
+        long untilLeaseClock = (leaseClock.nanosUntilDue() - 1) / TimeUnit.MILLISECONDS.toNanos(Timeouts.TICK_MILLIS);
+        long untilLockWait = lockWaits.firstDeadlineTick() - tick - 1;
+        return Math.clamp(Math.min(raft.idleTicks(), Math.min(untilLeaseClock, untilLockWait)), 0, IDLE_TICKS_MAX);
+    }
+
     /** Returns the time until a turn must get the input {@link #sendCommitNotice}. Each turn may change it. */
     public long nanosUntilCommitNotice() {
         return notices.nanosUntilDue(nanoClock.getAsLong());
@@ -434,6 +461,9 @@ public final class RaftLoop {
         }
         for (Envelope envelope : envelopes) {
             raft.step(envelope);
+            if (envelope.message() instanceof Message.ReadIndex) {
+                busyTick = tick;
+            }
             if (!heardFromLeader
                     && envelope.message() instanceof Message.AppendEntries request
                     && isFromLeader(envelope)) {
@@ -479,6 +509,7 @@ public final class RaftLoop {
         if (stopped) {
             reply.accept(new ReadResult.Refused(Refusal.STOPPING, raft.leader(), raft.currentTerm()));
         } else {
+            busyTick = tick;
             reads.add(query, consistency, nanoClock.getAsLong(), tick + timeoutTicks, reply);
         }
     }

@@ -26,7 +26,6 @@ import io.balsa.raft.Message;
 import io.balsa.raft.NodeId;
 import io.balsa.raft.SnapshotChunk;
 import io.balsa.raft.SnapshotTransferId;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,8 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the {@link RaftLoop} on the only thread that may access Raft and the state machine. An iteration (turn) runs at
- * each tick and whenever inputs arrive. Other threads submit inputs through a bounded inbox.
+ * Runs the {@link RaftLoop} on the only thread that may access Raft and the state machine. An iteration (turn) runs
+ * whenever inputs arrive, and at each tick that the {@link Ticker} does not sleep through. Other threads submit inputs through a bounded inbox.
  *
  * <p>The thread is an event loop that also serves sockets. It gets control after every blocking write, so that the
  * next turn sees what has arrived, and before one that would delay responses.
@@ -61,9 +60,13 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     private volatile NodeStatus status;
 
     private volatile boolean halted;
+    private volatile boolean isSleeping;
 
     // The following fields are used only by the Raft thread.
-    private long nextTick;
+    private Ticker ticker;
+    private boolean isStarted;
+    private @Nullable ScheduledFuture<?> tickTimer;
+    private long tickTimerNanos;
     private long turnNanos;
     private @Nullable ScheduledFuture<?> noticeTimer;
 
@@ -94,14 +97,15 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         this.inbox = new Inbox(requestsMax, messagesMax, () -> thread.execute(() -> run(this::turnIfNeeded)));
         this.onFailure = onFailure;
         loop.writer.onFlushDone(() -> inbox.report(woken -> {}));
-        this.nextTick = loop.nanoClock.getAsLong() + TICK_NANOS;
+        this.ticker = new Ticker(loop.nanoClock.getAsLong(), TICK_NANOS);
         this.status = loop.status();
     }
 
     public void start() {
         thread.execute(() -> {
             Thread.currentThread().setName("raft");
-            nextTick = loop.nanoClock.getAsLong() + TICK_NANOS;
+            ticker = new Ticker(loop.nanoClock.getAsLong(), TICK_NANOS);
+            isStarted = true;
             scheduleTick();
         });
     }
@@ -116,8 +120,15 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     private void scheduleTick() {
-        long delayNanos = nextTick - loop.nanoClock.getAsLong();
-        schedule(this::tick, delayNanos > 0 ? delayNanos : TICK_NANOS);
+        if (!isStarted || (tickTimer != null && tickTimerNanos == ticker.wakeUp())) {
+            return;
+        }
+        if (tickTimer != null) {
+            tickTimer.cancel(false);
+        }
+        tickTimerNanos = ticker.wakeUp();
+        tickTimer = thread.schedule(
+                () -> run(this::tick), tickTimerNanos - loop.nanoClock.getAsLong(), TimeUnit.NANOSECONDS);
     }
 
     /** Runs a step after the event loop has polled its sockets, which {@code execute} would not allow it to do. */
@@ -126,8 +137,8 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     }
 
     private void tick() {
+        tickTimer = null;
         turnIfNeeded();
-        scheduleTick();
     }
 
     private void resume() {
@@ -141,7 +152,9 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         }
         List<Input> inputs = inbox.take();
         turnNanos = System.nanoTime();
-        boolean isTick = addTicks(inputs);
+        // A leader whose backlog makes its turns long runs several ticks, to keep its periodic work on time.
+        int lateTicksMax = hasMoreWork && status.isLeader() ? loop.heartbeatTicks : 1;
+        boolean isTick = ticker.addTicks(inputs, loop.nanoClock.getAsLong(), lateTicksMax);
         if (loop.nanosUntilCommitNotice() == 0) {
             inputs.add(RaftLoop::sendCommitNotice);
         }
@@ -149,6 +162,7 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
             becomeIdle();
             return;
         }
+        isSleeping = false;
         RaftLoop.Turn turn = loop.beginTurn(inputs);
         if (!turn.ready().transitions().isEmpty()) {
             // A deposed leader must not keep claiming to lead while it waits for the disk.
@@ -163,27 +177,10 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         }
     }
 
-    /** Adds the time since the last tick to a turn's inputs. Returns false if no tick is due. */
-    private boolean addTicks(List<Input> inputs) {
-        long lateNanos = loop.nanoClock.getAsLong() - nextTick;
-        if (lateNanos < 0) {
-            return false;
-        }
-        int due = (int) Math.min(Integer.MAX_VALUE, 1 + lateNanos / TICK_NANOS);
-        nextTick += due * TICK_NANOS;
-        // A leader whose backlog makes its turns long runs several ticks, to keep its periodic work on time.
-        int ticks = hasMoreWork && status.isLeader() ? Math.min(due, loop.heartbeatTicks) : 1;
-        if (due > ticks) {
-            inputs.addFirst(blocked -> blocked.missedTicks(due - ticks));
-        }
-        inputs.addAll(Collections.nCopies(ticks, RaftLoop::tick));
-        return true;
-    }
-
     private void finish(RaftLoop.Turn turn, boolean isTick) {
         hasMoreWork = loop.finishTurn(turn);
         guard.turnFinished(System.nanoTime());
-        if (isTick || !turn.ready().transitions().isEmpty()) {
+        if (isTick || !turn.ready().transitions().isEmpty() || loop.idleTicks() > 0) {
             status = loop.status();
         }
         isYielding = hasMoreWork || turn.blocks() || inbox.needsTurn();
@@ -203,7 +200,17 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         noticeTimer = delayNanos == RaftLoop.NEVER
                 ? null
                 : thread.schedule(() -> run(this::turnIfNeeded), delayNanos, TimeUnit.NANOSECONDS);
-        inbox.turnFinished(loop.settledIndex());
+        int idleTicks = loop.idleTicks();
+        ticker.sleep(idleTicks);
+        scheduleTick();
+        isSleeping = idleTicks > 0;
+        // During a sleep, no tick would pick up a queued acknowledgement, and check-quorum would count it too late.
+        inbox.turnFinished(idleTicks > 0 ? Inbox.NONE : loop.settledIndex());
+    }
+
+    /** Returns whether the loop is idle, and sleeps through ticks. Thread-safe. */
+    public boolean isSleeping() {
+        return isSleeping;
     }
 
     /** Runs a step of the loop and reports any failure, because the executor would only log it. */

@@ -104,6 +104,16 @@ public final class LeaseClock {
         }
     }
 
+    /** Returns the least time after the last {@link #turn} at which another may have to replicate the elapsed time. */
+    public long nanosUntilDue() {
+        long millisToNextExpiry = stateMachine.millisToNextExpiry();
+        if (!raft.isLeader() || millisToNextExpiry == Long.MAX_VALUE) {
+            return Long.MAX_VALUE;
+        }
+        return Math.min(millisToNextExpiry, REPLICATE_NANOS_MAX / NANOS_PER_MILLI) * NANOS_PER_MILLI
+                - unreplicatedNanos;
+    }
+
     /**
      * Called before proposing a command that may grant or renew a lease. Proposes the time that has elapsed so far,
      * which would otherwise be applied after that command and shorten the new TTL.
