@@ -2,7 +2,7 @@
 # Shared variables and functions for the scripts in this directory. Sourced, not run.
 # shellcheck disable=SC2034 # used by the scripts that source this file
 
-ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+ROOT=$(CDPATH='' cd -P "${BASH_SOURCE[0]%/*}/../.." && pwd)
 JAR=$ROOT/kv-server/target/kv-server.jar
 
 # shellcheck source=deploy/local/jvm.bash

@@ -51,6 +51,10 @@ find_java() {
   local binary=$JAVA target release version=
   # Patterns are kept in variables because bash versions differ in how they quote inline ones.
   local in_release=$'(^|\n)JAVA_VERSION="([^"]+)"' in_output=' version "([^"]+)"'
+  # A distribution's java is a chain of links into this directory, and following each link takes a process.
+  for target in /usr/lib/jvm/*/bin/java; do
+    [[ ! -L $binary || -L $target || ! $binary -ef $target ]] || binary=$target
+  done
   while [[ -L $binary ]]; do
     target=$(readlink "$binary")
     [[ $target == /* ]] || target=${binary%/*}/$target
