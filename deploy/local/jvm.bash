@@ -168,6 +168,10 @@ SERVER_JVM_OPTS=${BALSA_JAVA_OPTS:--Xms44m -Xmx${BALSA_HEAP:-256m} -XX:MaxDirect
 -XX:TargetSurvivorRatio=85 $COLLECTOR -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000 \
 -XX:Tier4BackEdgeThreshold=160000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500}
 
+# Keeps the JIT compilers from the code that parses options and generates classes, which is hot only during the start.
+INTERPRET_STARTUP=(-XX:CompileCommand=quiet
+  '-XX:CompileCommand=exclude,'{picocli,org.objectweb.asm,jdk.internal.classfile,sun.reflect.annotation}'.*::*')
+
 # Every two seconds, returns native memory freed by the compilers and LMDB to the operating system. The first two flags let a
 # server start even if JAVA_TOOL_OPTIONS has options that are meant for another program's JVM.
 TRIM_NATIVE_HEAP=(-XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockExperimentalVMOptions -XX:TrimNativeHeapInterval=2000)
@@ -200,7 +204,7 @@ server_flags() {
     [[ -z ${BALSA_JAVA_OPTS:-} ]] || die 2 "BALSA_JAVA_OPTS replaces all JVM flags: put -Xmx there, and unset BALSA_HEAP"
   fi
   read -ra FLAGS <<<"${SERVER_JVM_OPTS//$'\n'/ }"
-  [[ -n ${BALSA_JAVA_OPTS:-} ]] || FLAGS+=("${TRIM_NATIVE_HEAP[@]}")
+  [[ -n ${BALSA_JAVA_OPTS:-} ]] || FLAGS+=("${INTERPRET_STARTUP[@]}" "${TRIM_NATIVE_HEAP[@]}")
   common_flags server
 }
 

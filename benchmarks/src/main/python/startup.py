@@ -1,4 +1,4 @@
-"""Compares two launchers: the CPU time of commands, and the time from a single server's restart to its first write."""
+"""Compares two launchers: the CPU time of commands, and the time and CPU time of a single server's restart."""
 
 import argparse
 import contextlib
@@ -47,11 +47,15 @@ def server(launcher: str, data: str, ports: tuple[int, int], *options: str) -> I
             process.terminate()
 
 
+def children_cpu_seconds() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
 def cpu_seconds(arguments: list[str], launcher: str) -> float:
-    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    before = children_cpu_seconds()
     subprocess.run([launcher, *arguments], check=True, stdout=subprocess.DEVNULL)
-    after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    return children_cpu_seconds() - before
 
 
 def compare(name: str, measure: Callable[[str], float], launchers: list[str], rounds: int) -> None:
@@ -71,8 +75,14 @@ def run(launchers: list[str], rounds: int, work: str) -> None:
         with server(launcher, f"{work}/data-{launchers.index(launcher)}", ports) as seconds:
             return seconds
 
+    def restart_cpu_seconds(launcher: str) -> float:
+        before = children_cpu_seconds()
+        restart_seconds(launcher)
+        return children_cpu_seconds() - before
+
     print("| Milliseconds | New | Old | Ratio |\n|---|--:|--:|--:|")
     compare("A single server's restart to its first write", restart_seconds, launchers, rounds)
+    compare("CPU time of that restart, and of the shutdown", restart_cpu_seconds, launchers, rounds)
 
     subprocess.run([launchers[0], "cert", f"--dir={work}", "n1=127.0.0.1"], check=True, stdout=subprocess.DEVNULL)
     plain = f"--endpoints=http://127.0.0.1:{ports[0]}"

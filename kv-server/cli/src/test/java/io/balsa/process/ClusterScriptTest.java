@@ -290,6 +290,11 @@ final class ClusterScriptTest {
     }
 
     @Test
+    void serverCompilesNoStartupCodeAndDoesNotPrintThat() throws Exception {
+        says(0, "-XX:CompileCommand=quiet -XX:CompileCommand=exclude,picocli.*::* ", cluster("jvm-flags"));
+    }
+
+    @Test
     void aotCacheIsUsedOnlyForItsJarWithJdk25AndTheDefaultFlags() throws Exception {
         String uses = """
                 source deploy/local/jvm.bash
