@@ -136,7 +136,7 @@ public final class BatchLane {
         BatchedExchange last = waiting.peekLast();
         return last != null
                 && (queue == BatchEntry.Queue.COORDINATION || queue == BatchEntry.Queue.LARGE_COORDINATION)
-                && exchange.batchEntry.timeout().multipliedBy(2).compareTo(last.batchEntry.timeout()) < 0;
+                && exchange.batchEntry.timeout().toNanos() < last.batchEntry.timeout().toNanos() / 2;
     }
 
     /** Sends requests until the queue is empty or no slot is free. Returns immediately if another thread is sending. */
@@ -316,7 +316,8 @@ public final class BatchLane {
         };
         BatchEntry first = operations.getFirst().batchEntry;
         boolean isSmall = (long) first.bytesMax() * operations.size() <= BatchEntry.SMALL_BYTES_MAX;
-        return queue.writes() && isSmall ? TimeLimit.min(time, first.timeout().dividedBy(8)) : time;
+        Duration share = Duration.ofNanos(first.timeout().toNanos() / 8); // dividedBy would compute with BigDecimal.
+        return queue.writes() && isSmall ? TimeLimit.min(time, share) : time;
     }
 
     private void requestEnded(Slot slot) {

@@ -24,7 +24,7 @@ public final class Lifecycle {
 
     /** Derives the cleanup time from the client's call deadline, because a long deadline suggests a slow network. */
     Lifecycle(Duration deadline) {
-        Duration share = deadline.dividedBy(5);
+        Duration share = Duration.ofNanos(deadline.toNanos() / 5); // dividedBy loads BigDecimal.
         cleanupTime = share.compareTo(CLEANUP_MIN) < 0 ? CLEANUP_MIN : TimeLimit.min(share, CLEANUP_MAX);
     }
 
