@@ -65,7 +65,10 @@ enum Feature {
     PERMITS,
 
     /** The servers come to support command version 12, with which history leaves values unrecorded. */
-    UNRECORDED_VALUES;
+    UNRECORDED_VALUES,
+
+    /** Most contenders of {@link #PERMITS} queue with a claim, which the state machine grants. */
+    CLAIMS;
 
     static final Set<Feature> ALL = Set.of(values());
 }

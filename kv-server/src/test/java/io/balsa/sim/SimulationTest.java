@@ -49,6 +49,8 @@ class SimulationTest {
                         "permit taken with one commit",
                         "permit taken from the queue",
                         "write lock taken",
+                        "claim granted immediately",
+                        "claim granted from the queue",
                         "commit notice",
                         "turn during a flush",
                         "flush awaited",

@@ -12,8 +12,10 @@ final class ChangeRecorder {
     private final ChangeListener listener;
     private final History history;
     private final PendingSteps pending;
+    private final DueClaims claims;
 
-    ChangeRecorder(ChangeListener listener, History history, PendingSteps pending) {
+    ChangeRecorder(ChangeListener listener, History history, PendingSteps pending, DueClaims claims) {
+        this.claims = claims;
         this.pending = pending;
         this.listener = listener;
         this.history = history;
@@ -47,6 +49,9 @@ final class ChangeRecorder {
 
     private void report(
             long revision, byte[] keyRecord, byte @Nullable [] before, byte @Nullable [] after, boolean expired) {
+        if (after == null) {
+            claims.keyRemoved(keyRecord);
+        }
         if (history.isEnabled()
                 && history.record(
                         revision, ChangeLog.kind(after, expired), keyRecord, orEmpty(after), orEmpty(before))) {

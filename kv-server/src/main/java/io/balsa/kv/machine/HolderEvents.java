@@ -25,8 +25,11 @@ final class HolderEvents {
         listener.replaced();
     }
 
-    /** Reports that a lease is now the first in its lock's queue. */
+    /** Reports that a lease is now the first in its lock's queue. A claim is never reported as a holder. */
     void reachedHead(StoredLease lease, boolean holds) {
+        if (lease.isClaim()) {
+            return;
+        }
         if (holds) {
             StoredLease.QueueEntry entry = Objects.requireNonNull(lease.queueEntry());
             listener.acquired(entry.name(), lease.id(), entry.value(), lease.owner());
@@ -37,7 +40,9 @@ final class HolderEvents {
 
     void askedToStepDown(StoredLease holder, String user) {
         StoredLease.QueueEntry entry = Objects.requireNonNull(holder.queueEntry());
-        listener.askedToStepDown(entry.name(), holder.id(), entry.value(), holder.owner(), user);
+        if (!holder.isClaim()) {
+            listener.askedToStepDown(entry.name(), holder.id(), entry.value(), holder.owner(), user);
+        }
     }
 
     void ended(
@@ -48,7 +53,9 @@ final class HolderEvents {
             @Nullable ReleaseReason reported) {
         StoredLease.QueueEntry entry = lease.queueEntry();
         ByteBuffer holderValue =
-                entry != null && entry.previous() == 0 && !passedOver.remove(lease.id()) ? entry.value() : null;
+                entry != null && entry.previous() == 0 && !lease.isClaim() && !passedOver.remove(lease.id())
+                        ? entry.value()
+                        : null;
         listener.ended(new LeaseEnd(
                 lease.id(),
                 lease.owner(),

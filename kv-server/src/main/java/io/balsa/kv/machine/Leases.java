@@ -21,6 +21,7 @@ final class Leases {
     private final LeaseTable leases;
     private final LockTable locks;
     private final KeyTable keys;
+    private final Permits permits;
     private final Revision revision;
     private final LeaseStatistics statistics;
 
@@ -39,6 +40,7 @@ final class Leases {
             LeaseTable leases,
             LockTable locks,
             KeyTable keys,
+            Permits permits,
             Revision revision,
             LeaseStatistics statistics,
             @Nullable String owner,
@@ -48,6 +50,7 @@ final class Leases {
         this.leases = leases;
         this.locks = locks;
         this.keys = keys;
+        this.permits = permits;
         this.revision = revision;
         this.statistics = statistics;
         this.owner = owner;
@@ -138,14 +141,23 @@ final class Leases {
         leases.skipIdsInUse(revision);
         long id = revision.allocate();
         long ttl = acquire.ttlMillis();
+        if (acquire.takesPermit()
+                && permits.grantImmediately(
+                        acquire,
+                        StoredLease.plain(id, leases.deadline(ttl), ttl).withOwner(owner))) {
+            return new Outcome.Granted(id, id, ttl);
+        }
+        boolean holds =
+                holder == 0 && (!acquire.isClaim() || (!acquire.takesPermit() && permits.hasNoPermits(acquire.name())));
         long deadline = leases.deadline(holder == 0 ? ttl : acquire.waitMillis() + ttl);
-        StoredLease.QueueEntry queueEntry = locks.join(acquire.name(), id, acquire.value());
+        StoredLease.QueueEntry queueEntry =
+                locks.join(acquire.name(), id, acquire.value(), holds ? 0 : acquire.permits());
         StoredLease lease = StoredLease.forLock(queueEntry, id, deadline, ttl).withOwner(owner);
         leases.add(lease);
-        if (holder == 0) {
+        if (holds) {
             locks.holders.reachedHead(lease, true);
         }
-        return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
+        return holds ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
     }
 
     private Outcome askToStepDown(LeaseCommand.StepDown stepDown) {

@@ -2,6 +2,7 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
+import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LockListener;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.Waiter;
@@ -20,16 +21,18 @@ final class LockTable {
     private static final int LAST_AT = 8;
     private static final int STEP_DOWN_AT = 16;
     private static final int WAITERS_EXAMINED_MAX = 100;
-    private static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0).asReadOnlyBuffer();
+    static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     final HolderEvents holders = new HolderEvents();
 
     private final Records records;
     private final LeaseTable leases;
     private final ChangeRecorder changes;
+    private final DueClaims claims;
     private LockListener listener = LockListener.NONE;
 
-    LockTable(Records records, LeaseTable leases, ChangeRecorder changes) {
+    LockTable(Records records, LeaseTable leases, ChangeRecorder changes, DueClaims claims) {
+        this.claims = claims;
         this.records = records;
         this.leases = leases;
         this.changes = changes;
@@ -54,7 +57,7 @@ final class LockTable {
     }
 
     /** Returns whether the entries from {@code first} to {@code last}, or to the end if that is 0, all have the value. */
-    private boolean haveValue(long first, long last, ByteBuffer value) {
+    boolean haveValue(long first, long last, ByteBuffer value) {
         long next = first;
         for (int seen = 0; next != 0 && seen < TxnCondition.QueueValuesAre.ENTRIES_MAX; seen++) {
             StoredLease lease = findQueued(next);
@@ -67,6 +70,28 @@ final class LockTable {
             next = queueEntryOf(lease).next();
         }
         return next == 0 && last == 0;
+    }
+
+    /**
+     * Returns the first unexpired claim without a limit that only entries with its value precede, or null. An empty value does
+     * not count, so that the release of an ordinary lock does not examine its queue.
+     */
+    @Nullable
+    StoredLease findSharer(Key name) {
+        StoredLease lease = findQueued(holder(name));
+        ByteBuffer value = lease == null ? NO_VALUE : queueEntryOf(lease).value();
+        for (int seen = 0;
+                lease != null && value.hasRemaining() && seen < TxnCondition.QueueValuesAre.ENTRIES_MAX;
+                seen++) {
+            lease = findQueued(queueEntryOf(lease).next());
+            if (lease == null || !queueEntryOf(lease).value().equals(value)) {
+                return null;
+            }
+            if (queueEntryOf(lease).permits() == LeaseCommand.PERMITS_UNLIMITED && !leases.isExpired(lease)) {
+                return lease;
+            }
+        }
+        return null;
     }
 
     /** Returns the value that the holder supplied when it requested the lock. */
@@ -112,18 +137,22 @@ final class LockTable {
     }
 
     /** Appends the lease {@code id} to the lock's queue, and returns the queue entry to store in that new lease. */
-    StoredLease.QueueEntry join(Key name, long id, ByteBuffer value) {
+    StoredLease.QueueEntry join(Key name, long id, ByteBuffer value, int permits) {
         byte[] record = Tables.lockRecord(name);
         byte[] queue = records.get(record);
         StoredLease last = queue == null ? null : findQueued(Tables.number(queue, LAST_AT));
         if (queue == null || last == null) {
             records.put(record, queue, Tables.numbers(id, id));
-            changes.lockChanged(id, record, id, value);
-            return new StoredLease.QueueEntry(0, 0, name, value);
+            if (permits == 0) {
+                changes.lockChanged(id, record, id, value);
+            } else {
+                claims.reachedHead(name);
+            }
+            return new StoredLease.QueueEntry(0, 0, name, value, permits);
         }
         leases.update(last, last.withQueueEntry(queueEntryOf(last).withNext(id)));
         records.put(record, queue, withLast(queue, id));
-        return new StoredLease.QueueEntry(last.id(), 0, name, value);
+        return new StoredLease.QueueEntry(last.id(), 0, name, value, permits);
     }
 
     /**
@@ -142,6 +171,7 @@ final class LockTable {
                     previous, previous.withQueueEntry(queueEntryOf(previous).withNext(queueEntry.next())));
         }
         if (next != null) {
+            claims.entryLeft(queueEntry.name());
             StoredLease moved = next.withQueueEntry(queueEntryOf(next).withPrevious(queueEntry.previous()));
             boolean holds = previous == null && !leases.isExpired(next);
             long deadline = Math.min(next.deadline(), leases.deadline(next.ttlMillis()));
@@ -149,13 +179,11 @@ final class LockTable {
             if (previous == null) {
                 holders.reachedHead(next, holds);
             }
-            if (holds) {
+            if (holds && next.isClaim()) {
+                claims.reachedHead(queueEntry.name());
+            } else if (holds) {
                 listener.queueEntryChanged(next.id());
-                changes.lockChanged(
-                        revision,
-                        Tables.lockRecord(queueEntry.name()),
-                        next.id(),
-                        queueEntryOf(next).value());
+                reportHolder(next, revision);
             }
         }
         listener.queueEntryChanged(lease.id());
@@ -165,6 +193,22 @@ final class LockTable {
         if (previous == null || next == null) {
             updateEnds(queueEntry.name(), previous, next);
         }
+    }
+
+    /** Turns the claim at the head of a queue into an ordinary holder. */
+    void makeHolder(StoredLease claim) {
+        StoredLease.QueueEntry entry = queueEntryOf(claim);
+        StoredLease holder =
+                claim.withQueueEntry(new StoredLease.QueueEntry(0, entry.next(), entry.name(), entry.value(), 0));
+        leases.update(claim, holder);
+        holders.reachedHead(holder, true);
+        listener.queueEntryChanged(holder.id());
+    }
+
+    /** Reports the first entry of a queue to the watches of its lock. */
+    void reportHolder(StoredLease first, long revision) {
+        StoredLease.QueueEntry entry = queueEntryOf(first);
+        changes.lockChanged(revision, Tables.lockRecord(entry.name()), first.id(), entry.value());
     }
 
     /** Updates or removes the lock's record after its first or last lease has left the queue. */

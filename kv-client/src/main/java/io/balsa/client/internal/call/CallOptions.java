@@ -134,7 +134,8 @@ public record CallOptions(
                 op == BatchEntry.Op.GET ? null : fence,
                 idempotencyKey,
                 null,
-                deadline);
+                deadline,
+                null);
     }
 
     /** Returns the leases and locks that must still be alive for the write to be sent. */

@@ -51,7 +51,13 @@ public final class SemaphoreQueue {
     }
 
     public Permit acquire(Duration wait) {
-        return queue.acquire(wait, this::queueOnce);
+        return queue.acquire(wait, this::claimOnce);
+    }
+
+    private @Nullable Permit claimOnce(Waiter waiter) {
+        Held granted =
+                queue.claim(waiter, queueLock, permits.count(), queued -> awaitTurn(waiter, queued, Duration.ZERO));
+        return granted != null ? queue.permitOf(granted) : queueOnce(waiter);
     }
 
     /** Does not queue, because an entry would make the attempts of all other callers fail while it exists. */
@@ -120,18 +126,23 @@ public final class SemaphoreQueue {
 
     private Held awaitHead(Waiter waiter) {
         try (LockAcquisition queued = queue.join(waiter, queueLock)) {
-            long nanos = Math.clamp(waiter.limit().left().toNanos(), CHECK_DELAY_MIN.toNanos(), CHECK_DELAY.toNanos());
-            Held first = queued.awaitTurn(parts.leases().limit(Duration.ofNanos(nanos)));
-            if (first != null) {
-                return first;
-            }
-            var _ = permits.areComplete(waiter);
-            return queue.awaitHead(waiter, queued, _ -> {
-                if (permits.areComplete(waiter)) {
-                    throw exhausted(waiter);
-                }
-            });
+            return awaitTurn(waiter, queued, CHECK_DELAY_MIN);
         }
+    }
+
+    private Held awaitTurn(Waiter waiter, LockAcquisition queued, Duration delayMin) {
+        long nanos = Math.clamp(waiter.limit().left().toNanos(), delayMin.toNanos(), CHECK_DELAY.toNanos());
+        Held first = queued.awaitTurn(parts.leases().limit(Duration.ofNanos(nanos)));
+        if (first != null) {
+            return first;
+        }
+        queue.awaitOwnReleases(waiter);
+        var _ = permits.areComplete(waiter);
+        return queue.awaitHead(waiter, queued, _ -> {
+            if (permits.areComplete(waiter)) {
+                throw exhausted(waiter);
+            }
+        });
     }
 
     private NotAppliedException exhausted(Waiter waiter) {
