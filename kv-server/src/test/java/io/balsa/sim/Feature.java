@@ -68,7 +68,10 @@ enum Feature {
     UNRECORDED_VALUES,
 
     /** Idle servers sleep through ticks. */
-    SLEEP;
+    SLEEP,
+
+    /** Most contenders of {@link #PERMITS} queue with a claim, which the state machine grants. */
+    CLAIMS;
 
     static final Set<Feature> ALL = Set.of(values());
 }
