@@ -11,6 +11,11 @@ import java.util.concurrent.Executor;
 final class LoopAllocation {
     private final Set<Long> threadIds = ConcurrentHashMap.newKeySet();
 
+    /** Looks the bean up once, and only at its first use, which is slow. */
+    private static final class Beans {
+        static final Object THREADS = ManagementFactory.getThreadMXBean();
+    }
+
     LoopAllocation(List<Executor> loops) {
         loops.forEach(
                 loop -> loop.execute(() -> threadIds.add(Thread.currentThread().threadId())));
@@ -19,7 +24,7 @@ final class LoopAllocation {
     /** Returns the total so far, or 0 if the JVM does not measure it. */
     long bytes() {
         long bytes = 0;
-        if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
+        if (Beans.THREADS instanceof ThreadMXBean threads
                 && threads.isThreadAllocatedMemorySupported()) {
             for (long id : threadIds) {
                 bytes += Math.max(0, threads.getThreadAllocatedBytes(id));
