@@ -24,8 +24,7 @@ final class LoopAllocation {
     /** Returns the total so far, or 0 if the JVM does not measure it. */
     long bytes() {
         long bytes = 0;
-        if (Beans.THREADS instanceof ThreadMXBean threads
-                && threads.isThreadAllocatedMemorySupported()) {
+        if (Beans.THREADS instanceof ThreadMXBean threads && threads.isThreadAllocatedMemorySupported()) {
             for (long id : threadIds) {
                 bytes += Math.max(0, threads.getThreadAllocatedBytes(id));
             }

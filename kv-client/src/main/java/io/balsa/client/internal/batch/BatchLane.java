@@ -136,7 +136,8 @@ public final class BatchLane {
         BatchedExchange last = waiting.peekLast();
         return last != null
                 && (queue == BatchEntry.Queue.COORDINATION || queue == BatchEntry.Queue.LARGE_COORDINATION)
-                && exchange.batchEntry.timeout().toNanos() < last.batchEntry.timeout().toNanos() / 2;
+                && exchange.batchEntry.timeout().toNanos()
+                        < last.batchEntry.timeout().toNanos() / 2;
     }
 
     /** Sends requests until the queue is empty or no slot is free. Returns immediately if another thread is sending. */
