@@ -783,13 +783,6 @@ paths:
         With `queue`, the request does not block. If the lock is held, it returns 202 with the lease ID of a new queue entry.
         Keep renewing that lease, and wait for the lock with `GET /v1/locks/{name}?place={lease}&wait=30s`.
 
-        With `queue` and `permits`, the entry is a *claim*, which implements a semaphore or a read-write lock. A permit is a key that
-        consists of the lock's name, a slash and a lease ID of 20 digits. Its value is the limit, or 1 without one. Once the claim is first
-        in the queue and fewer than `permits` such keys exist, it leaves the queue, and its lease gets the `key` in the response. That
-        ends the wait, which must not use `shared`. Revoking the lease releases the permit. A claim whose limit differs from that of the
-        oldest permit leaves the queue without one, and its wait fails with 404 `lease_not_found`. A claim also needs the `read` and `write`
-        permissions for all keys that start with the lock's name and a slash, and command version 12.
-
         Permissions are checked again when a wait ends. If the token or permission was revoked in the meantime, the queue entry
         is removed and the request fails with 401 or 403.
 
@@ -2893,7 +2886,7 @@ components:
         Kv-Revision: {$ref: '#/components/headers/Kv-Revision'}
       content:
         application/json:
-          schema: {$ref: '#/components/schemas/LockEntry', anyOf: [{required: [fence]}, {required: [key]}]}
+          schema: {$ref: '#/components/schemas/LockEntry', required: [fence]}
     Queued:
       description: Another client holds the lock, and the request was added to the queue.
       headers:
@@ -3599,14 +3592,13 @@ components:
         remainingMillis: {type: integer, format: int64, minimum: 1}
         keys: {description: The number of keys attached to the lease., type: integer, format: int64, minimum: 0}
     LockEntry:
-      description: An acquired lock, which has `fence`, or a permit or an entry in a lock's queue, which has `lease`.
+      description: An acquired lock, which has `fence`, or an entry in a lock's queue, which has `lease`.
       type: object
       additionalProperties: false
       required: [name, ttlMillis]
-      oneOf: [{required: [fence], maxProperties: 3}, {required: [lease]}]
+      maxProperties: 3
       properties:
         name: {type: string, minLength: 1}
-        key: {description: "The key of the permit that a claim has received, or will receive.", type: string, minLength: 1}
         fence: {description: The fencing token to send in `If-Fence`. It is also the ID of the lease to renew., type: integer, format: int64, minimum: 1}
         lease: {description: "The lease ID of the queue entry, which the client must renew. It becomes the fencing token when the lock is acquired.", type: integer, format: int64, minimum: 1}
         ttlMillis: {type: integer, format: int64, minimum: 1000}
@@ -3633,14 +3625,6 @@ components:
       properties:
         ttl: {$ref: '#/components/schemas/Ttl'}
         value: {description: "Holder information that other clients can read, such as an address. At most 1,024 bytes.", type: [string, 'null']}
-        permits: {$ref: '#/components/schemas/Permits'}
-    Permits:
-      description: |
-        Makes the request a claim, and requires `queue`. This is the number of permits that may exist, or -1 for any number.
-        With 0, the claim takes no permit, and acquires the lock once none exists.
-      type: integer
-      minimum: -1
-      maximum: 1000
     Waiter:
       type: object
       additionalProperties: false
@@ -4044,8 +4028,8 @@ components:
         (4 bytes), and the content. Numbers are big-endian.
 
         The tags are 1 `op`, 2 `key`, 3 `value`, 4 `ifMatch`, 5 `ifNoneMatch`, 6 `idempotencyKey`, 7 `ttl`, 8 `lease`,
-        9 `fence`, 10 `writeId`, 11 `prefix`, 12 `name`, 13 `txn`, 14 `queue` and 15 `permits`. `value` holds any bytes, and `writeId` 32.
-        `lease` and `permits` are numbers of 8 bytes. `ifMatch` and `ifNoneMatch` are a revision of 8 bytes, or empty for `*`. `txn` is JSON, and
+        9 `fence`, 10 `writeId`, 11 `prefix`, 12 `name`, 13 `txn` and 14 `queue`. `value` holds any bytes, and `writeId` 32.
+        `lease` is a number of 8 bytes. `ifMatch` and `ifNoneMatch` are a revision of 8 bytes, or empty for `*`. `txn` is JSON, and
         `queue` is empty. The other fields are UTF-8 text.
       type: string
       format: binary
@@ -4149,7 +4133,6 @@ components:
         ttl: {$ref: '#/components/schemas/Ttl'}
         value: {description: What other clients see while the lock is held., type: string}
         queue: {description: "Joins the queue if the lock is held, with the status 202.", type: boolean}
-        permits: {$ref: '#/components/schemas/Permits'}
         idempotencyKey: {$ref: '#/components/schemas/IdempotencyKey'}
 
     BatchUnlock:
@@ -4453,13 +4436,9 @@ components:
                   required: [name, fence, ttlMillis]
                   propertyNames: {enum: [status, name, fence, ttlMillis]}
                   properties: {status: {const: 201}}
-                - title: Granted permit
-                  required: [name, lease, key, ttlMillis]
-                  propertyNames: {enum: [status, name, lease, key, ttlMillis]}
-                  properties: {status: {const: 201}}
                 - title: Queue entry of a lock
                   required: [name, lease, ttlMillis]
-                  propertyNames: {enum: [status, name, lease, key, ttlMillis]}
+                  propertyNames: {enum: [status, name, lease, ttlMillis]}
                   properties: {status: {const: 202}}
                 - title: Value not modified
                   propertyNames: {enum: [status]}

@@ -69,9 +69,6 @@ public final class FakeLocks implements FakeServer.Script {
     }
 
     private synchronized Response acquire(Request request) {
-        if (request.body().contains("\"permits\"")) { // As a server of release 0.10.0 does.
-            return Response.problem(400, "bad_request", "not_applied", false);
-        }
         boolean queues = request.target().contains("queue");
         if (!queues && !queue.isEmpty()) {
             return Response.problem(409, "lock_held", "not_applied", false);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Semaphores and read locks where neither a claim nor the transaction that takes a permit can run. */
+/** Semaphores and read locks where the transaction that takes a permit cannot run. */
 @Timeout(120)
 final class PermitFallbackTest {
     private static final Duration LONG = Duration.ofMinutes(30);
@@ -38,8 +38,6 @@ final class PermitFallbackTest {
             }
 
             List<Request> sent = server.calls();
-            assertThat(sent.stream().filter(request -> request.body().contains("permits")))
-                    .hasSize(1);
             assertThat(sent.stream().filter(PermitFallbackTest::isAppend))
                     .isNotEmpty()
                     .allMatch(append -> !append.header("If-Fence").isEmpty());
@@ -58,7 +56,7 @@ final class PermitFallbackTest {
                 Permit _ = acquire(client, "read")) {
             assertThat(server.calls())
                     .extracting(request -> request.target().replaceFirst("(/v1/[a-z]+).*", "$1"))
-                    .startsWith("/v1/locks", "/v1/txn", "/v1/leases", "/v1/locks", "/v1/kv");
+                    .startsWith("/v1/txn", "/v1/leases", "/v1/locks", "/v1/kv");
         }
     }
 

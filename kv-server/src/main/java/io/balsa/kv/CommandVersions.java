@@ -79,15 +79,12 @@ public final class CommandVersions {
 
     /**
      * History records a write that is too large without its previous values, instead of discarding all earlier changes.
-     * The rule applies once the membership requires this version.
+     * No command has this version: the rule applies once the membership requires it.
      */
     public static final int UNRECORDED_VALUES = 12;
 
     /** {@link HistoryCommand.AdvanceForEtcd} records that the cluster serves etcd clients. */
     public static final int ETCD_CLIENTS = 12;
-
-    /** A {@link LeaseCommand.Acquire} that claims a permit. */
-    public static final int CLAIMS = 12;
 
     /**
      * The version that every server supports: a peer without it is rejected. A cluster starts at {@link #INITIAL}, or at

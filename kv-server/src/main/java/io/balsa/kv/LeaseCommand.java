@@ -1,7 +1,6 @@
 package io.balsa.kv;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -31,15 +30,6 @@ public sealed interface LeaseCommand extends Command {
 
     int LOCK_BYTES_MAX = 255;
     int HOLDER_BYTES_MAX = 1_024;
-
-    /** The largest limit of a claim, because each grant counts the permits. */
-    int PERMITS_MAX = 1_000;
-
-    /** The limit of a claim that is granted however many permits exist, such as a reader's. */
-    int PERMITS_UNLIMITED = -1;
-
-    /** The limit of a claim that acquires the lock itself once no permit exists, such as a writer's. */
-    int PERMITS_NONE = -2;
 
     @Override
     default boolean mayGrowState() {
@@ -141,26 +131,11 @@ public sealed interface LeaseCommand extends Command {
     /**
      * Acquires a lock with a new lease, or joins the lock's queue.
      *
-     * <p>With {@code permits}, the entry is a <i>claim</i>. Once it is first and a permit is free, it leaves the queue, and
-     * its lease gets the {@link #permitKey}. The log entry that makes this possible also performs it.
-     *
      * @param waitMillis how long to wait in the queue; 0 to fail if the lock is held
      * @param value describes the holder to other clients; read-only, position 0 to limit
-     * @param permits how many permits may exist, {@link #PERMITS_UNLIMITED} or {@link #PERMITS_NONE}; 0 for no claim
      */
-    record Acquire(Key name, long ttlMillis, long waitMillis, ByteBuffer value, int permits) implements LeaseCommand {
-        public Acquire(Key name, long ttlMillis, long waitMillis, ByteBuffer value) {
-            this(name, ttlMillis, waitMillis, value, 0);
-        }
-
+    record Acquire(Key name, long ttlMillis, long waitMillis, ByteBuffer value) implements LeaseCommand {
         public Acquire {
-            if (permits < PERMITS_NONE || permits > PERMITS_MAX) {
-                throw new IllegalArgumentException(
-                        "a claim may have at most " + PERMITS_MAX + " permits, got " + permits);
-            }
-            if (permits != 0 && waitMillis != QUEUE_ONLY_WAIT_MILLIS) {
-                throw new IllegalArgumentException("a claim must join the queue without waiting");
-            }
             checkLock(name);
             checkTtl(ttlMillis);
             checkWait(waitMillis);
@@ -170,22 +145,9 @@ public sealed interface LeaseCommand extends Command {
             }
         }
 
-        public boolean isClaim() {
-            return permits != 0;
-        }
-
-        public boolean takesPermit() {
-            return isClaim() && permits != PERMITS_NONE;
-        }
-
-        @Override
-        public int version() {
-            return isClaim() ? CommandVersions.CLAIMS : CommandVersions.LEASES;
-        }
-
         @Override
         public boolean mayGrowState() {
-            return value.hasRemaining() || takesPermit();
+            return value.hasRemaining();
         }
     }
 
@@ -219,18 +181,6 @@ public sealed interface LeaseCommand extends Command {
         public boolean isProposedByLeader() {
             return true;
         }
-    }
-
-    /** Returns the prefix of a lock's permits: its name and a slash. */
-    static Key permitPrefix(Key lock) {
-        byte[] prefix = Arrays.copyOf(lock.sharedBytes(), lock.length() + 1);
-        prefix[lock.length()] = '/';
-        return Key.wrap(prefix);
-    }
-
-    /** Returns the key of the permit that a claim with this lease receives. */
-    static Key permitKey(Key lock, long lease) {
-        return Command.Append.keyAt(permitPrefix(lock), lease);
     }
 
     static void checkLock(Key name) {

@@ -101,7 +101,7 @@ public sealed interface QueryResult {
             long ttlMillis,
             long remainingMillis,
             @Nullable Holder holder) implements QueryResult {
-        /** Returns whether the queried lease holds the lock, or has received the permit that it claimed. */
+        /** Returns whether the queried lease holds the lock. */
         public boolean holds() {
             return holder != null && holder.fence() == lease;
         }

@@ -113,9 +113,8 @@ public final class SpaceGuard extends DelegatingNode {
     /** A permit counts only under the quota. It is a put, which would end the cap on history that a full disk needs. */
     private static boolean acquiresLock(Command command, SpaceAlarm alarm) {
         Command unwrapped = command.unwrapped();
-        boolean isQuota = alarm.kind() == SpaceAlarm.Kind.QUOTA;
-        return (unwrapped instanceof LeaseCommand.Acquire acquire && (isQuota || !acquire.takesPermit()))
-                || (isQuota && unwrapped instanceof Command.Txn txn && takesPermit(txn));
+        return unwrapped instanceof LeaseCommand.Acquire
+                || (alarm.kind() == SpaceAlarm.Kind.QUOTA && unwrapped instanceof Command.Txn txn && takesPermit(txn));
     }
 
     /** Returns whether a transaction takes a permit or a read lock (ADR 52): it tests a lock, and adds one small key with a new lease. */

@@ -78,8 +78,7 @@ public final class RandomCommands {
     }
 
     Command leaseCommand(long revision) {
-        return switch (random.nextInt(12)) {
-            case 9, 10, 11 -> claim();
+        return switch (random.nextInt(9)) {
             case 0 -> new LeaseCommand.Grant(ttl());
             case 1 -> new LeaseCommand.KeepAlive(lease(revision), random.nextInt(3) * 500L);
             case 2 -> new LeaseCommand.Revoke(lease(revision));
@@ -87,20 +86,6 @@ public final class RandomCommands {
             case 6 -> new LeaseCommand.StepDown(lock(), lease(revision));
             default -> new LeaseCommand.Elapsed(random.nextInt(4) * 400);
         };
-    }
-
-    /** Returns a claim of a permit. Most claims of one lock agree on the limit. */
-    private Command claim() {
-        int lock = random.nextInt(3);
-        int limit = random.nextInt(8) == 0 ? random.nextInt(3) : lock;
-        return new LeaseCommand.Acquire(
-                Key.of("lock" + lock),
-                ttl(),
-                LeaseCommand.QUEUE_ONLY_WAIT_MILLIS,
-                holder(),
-                limit > 0
-                        ? limit
-                        : random.nextInt(3) == 0 ? LeaseCommand.PERMITS_NONE : LeaseCommand.PERMITS_UNLIMITED);
     }
 
     /** Returns a lease ID that often exists, because a lease's ID is the revision that created it. */
@@ -112,12 +97,12 @@ public final class RandomCommands {
         return LeaseCommand.TTL_MILLIS_MIN + random.nextInt(4) * 500L;
     }
 
-    /** Returns a lock's value, which is one of a few, so that neighbors in a queue have the same one. */
+    /** Returns a lock's value, which is often empty, so that neighbors in a queue have the same one. */
     private ByteBuffer holder() {
         if (random.nextBoolean()) {
             return ByteBuffer.allocate(0);
         }
-        ByteBuffer value = random.nextInt(4) > 0 ? ByteBuffer.wrap(new byte[] {'r'}) : value();
+        ByteBuffer value = value();
         return value.remaining() > LeaseCommand.HOLDER_BYTES_MAX ? value.limit(1) : value;
     }
 

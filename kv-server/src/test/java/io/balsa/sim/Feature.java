@@ -68,10 +68,7 @@ enum Feature {
     UNRECORDED_VALUES,
 
     /** Idle servers sleep through ticks. */
-    SLEEP,
-
-    /** Most contenders of {@link #PERMITS} queue with a claim, which the state machine grants. */
-    CLAIMS;
+    SLEEP;
 
     static final Set<Feature> ALL = Set.of(values());
 }

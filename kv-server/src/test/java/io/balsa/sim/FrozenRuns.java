@@ -34,8 +34,7 @@ public final class FrozenRuns {
             Map.entry(Feature.COMMIT_NOTICES, 13_000_000_000L),
             Map.entry(Feature.COMBINED_RENEWALS, 14_000_000_000L),
             Map.entry(Feature.PERMITS, 15_000_000_000L),
-            Map.entry(Feature.UNRECORDED_VALUES, 16_000_000_000L),
-            Map.entry(Feature.CLAIMS, 17_000_000_000L));
+            Map.entry(Feature.UNRECORDED_VALUES, 16_000_000_000L));
 
     private FrozenRuns() {}
 

@@ -6,7 +6,6 @@ import io.balsa.kv.Command;
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
 import io.balsa.kv.KeyValue;
-import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.MalformedCommandException;
 import io.balsa.kv.Query;
 import io.balsa.kv.QueryResult;
@@ -80,7 +79,7 @@ final class Ledger {
         return Key.of(ACCOUNTS + number);
     }
 
-    /** Registers the key of a committed append or claim, which depends on the revision at which it is applied. */
+    /** Registers the key of a committed append, which depends on the revision at which it is applied. */
     void committed(LogEntry entry, long revision) {
         if (entry.kind() == LogEntry.Kind.MEMBERSHIP || entry.isNoOp() || CommandCodec.version(entry.command()) < 2) {
             return;
@@ -93,8 +92,6 @@ final class Ledger {
                     : inner;
             if (plain instanceof Command.Append append) {
                 keys.add(append.keyAt(revision));
-            } else if (plain instanceof LeaseCommand.Acquire claim && claim.isClaim()) {
-                keys.add(LeaseCommand.permitKey(claim.name(), revision));
             } else if (plain instanceof Command.Txn txn && txn.mayCreateLease()) {
                 keys.add(((TxnOperation.Append) txn.then().getFirst()).append().keyAt(revision));
             }

@@ -18,6 +18,7 @@ import java.util.function.LongConsumer;
  * after it has requested its lease, and then releases or abandons that lease.
  */
 final class PermitContender {
+    private static final Key LOCK = Key.of("p");
     private static final Key PREFIX = Key.of("e/p/");
     private static final KeyRange PERMITS = KeyRange.ofPrefix(PREFIX.toBytes());
     private static final long TTL_MILLIS = LeaseCommand.TTL_MILLIS_MIN;
@@ -28,8 +29,6 @@ final class PermitContender {
     private final int number;
     private final SplittableRandom random;
     private final SimulatedCaller caller;
-    private final boolean mayClaim;
-    private final Key lock;
     private boolean writes;
     private long heldUntilMicros;
 
@@ -39,8 +38,6 @@ final class PermitContender {
         this.number = number;
         this.random = random;
         this.caller = new SimulatedCaller(simulation, "permit contender " + number, random);
-        this.mayClaim = simulation.allows(Feature.CLAIMS);
-        this.lock = Key.of(mayClaim ? "e/p" : "p");
     }
 
     @Override
@@ -60,9 +57,7 @@ final class PermitContender {
         later(() -> {
             if (!simulation.healed() && !workload.isExhausted()) {
                 writes = random.nextInt(4) == 0;
-                if (mayClaim && random.nextInt(3) > 0) {
-                    claim();
-                } else if (writes) {
+                if (writes) {
                     long sentMicros = simulation.scheduler.nowMicros();
                     queue(LockWait.CLIENT_RENEWED, entry -> write(entry, sentMicros));
                 } else {
@@ -83,7 +78,7 @@ final class PermitContender {
     /** Continues whether or not the wait succeeds, because only the transaction that follows may decide. */
     private void queue(LockWait kind, LongConsumer next) {
         caller.write(
-                new LeaseCommand.Acquire(lock, TTL_MILLIS, WAIT_MILLIS, value()),
+                new LeaseCommand.Acquire(LOCK, TTL_MILLIS, WAIT_MILLIS, value()),
                 outcome -> {
                     if (outcome instanceof Outcome.Granted granted) {
                         next.accept(granted.lease());
@@ -97,59 +92,18 @@ final class PermitContender {
                 this::start);
     }
 
-    /** Trusts the wait, as the Java client does. Starts again if the servers do not support claims yet. */
-    private void claim() {
-        long sentMicros = simulation.scheduler.nowMicros();
-        caller.write(
-                new LeaseCommand.Acquire(
-                        lock,
-                        TTL_MILLIS,
-                        LeaseCommand.QUEUE_ONLY_WAIT_MILLIS,
-                        value(),
-                        writes ? LeaseCommand.PERMITS_NONE : PermitWorkload.READERS_MAX),
-                outcome -> {
-                    workload.countAppend();
-                    if (outcome instanceof Outcome.Granted granted) {
-                        simulation.count("claim granted immediately");
-                        hold(granted.lease(), sentMicros);
-                    } else if (outcome instanceof Outcome.Waiting waiting) {
-                        awaitPermit(waiting.lease(), sentMicros);
-                    } else {
-                        start();
-                    }
-                },
-                this::start);
-    }
-
-    private void awaitPermit(long entry, long sentMicros) {
-        caller.awaitLock(
-                entry,
-                LockWait.CLIENT_RENEWED,
-                WAIT_MILLIS,
-                found -> {
-                    if (found.holds()) {
-                        simulation.count("claim granted from the queue");
-                        hold(entry, sentMicros);
-                    } else {
-                        release(entry);
-                    }
-                },
-                () -> release(entry));
-    }
-
     /** Tries to take a permit with this queue entry, or without one if it is 0. */
     private void read(long entry) {
         workload.countAppend();
         long sentMicros = simulation.scheduler.nowMicros();
-        ByteBuffer limit = mayClaim ? ByteBuffer.wrap(new byte[] {'0' + PermitWorkload.READERS_MAX}) : value();
         TxnOperation append =
-                new TxnOperation.Append(new Command.Append(PREFIX, limit), 0, TTL_MILLIS, random.nextBoolean());
+                new TxnOperation.Append(new Command.Append(PREFIX, value()), 0, TTL_MILLIS, random.nextBoolean());
         Command.Txn txn = new Command.Txn(
                 List.of(
-                        new TxnCondition.QueueValuesAre(lock, entry, value()),
+                        new TxnCondition.QueueValuesAre(LOCK, entry, value()),
                         new TxnCondition.CompareCount(
-                                PERMITS, TxnCondition.Relation.LESS, PermitWorkload.READERS_MAX, limit)),
-                entry == 0 ? List.of(append) : List.of(append, new TxnOperation.Unlock(lock, entry)),
+                                PERMITS, TxnCondition.Relation.LESS, PermitWorkload.READERS_MAX, value())),
+                entry == 0 ? List.of(append) : List.of(append, new TxnOperation.Unlock(LOCK, entry)),
                 List.of());
         caller.write(
                 txn,
@@ -168,7 +122,7 @@ final class PermitContender {
 
     private void write(long entry, long sentMicros) {
         List<TxnCondition> isAlone = List.of(
-                new TxnCondition.HolderIs(lock, entry),
+                new TxnCondition.HolderIs(LOCK, entry),
                 new TxnCondition.CompareCount(PERMITS, TxnCondition.Relation.EQUAL, 0, null));
         caller.write(
                 new Command.Txn(isAlone, List.of(), List.of()),

@@ -49,8 +49,6 @@ class SimulationTest {
                         "permit taken with one commit",
                         "permit taken from the queue",
                         "write lock taken",
-                        "claim granted immediately",
-                        "claim granted from the queue",
                         "commit notice",
                         "leader slept",
                         "follower slept",

@@ -32,7 +32,7 @@ final class PartitionBugs {
                                 "a worker watches each lock separately",
                                 CATEGORY,
                                 TEST + "aWorkerWaitsForAllItsLocksOnOneStream")
-                        .by(SHARE, "false, keys.lockPrefix(), null)", "false, null, null)"),
+                        .by(SHARE, "false, keys.lockPrefix())", "false, null)"),
                 tested("a lost fence is logged as a failure", CATEGORY, TEST + "aLostFenceIsOneLineInTheLog")
                         .by("client/internal/recipe/Campaign.java", "|| cause instanceof FenceLostException", ""),
                 tested(

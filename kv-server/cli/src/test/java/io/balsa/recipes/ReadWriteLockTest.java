@@ -110,14 +110,11 @@ final class ReadWriteLockTest {
     void readerThatLosesItsTurnJustBeforeRegisteringWaitsForTheNextWriter() {
         CompletableFuture<Held> writer = new CompletableFuture<>();
         Held earlier = lock.acquireWrite(LONG);
-        try (BalsaClient paused = beforeAttempt(3, () -> {
+        try (BalsaClient paused = beforeAttempt(2, () -> {
                     revokeHead();
                     writer.complete(lock.acquireWrite(LONG));
                 })
                 .build()) {
-            // This is the first attempt. After the failure of its claim, the client does without claims.
-            assertThatThrownBy(() -> paused.readWriteLock("x".repeat(300)).acquireRead(LONG))
-                    .hasMessageContaining("255");
             CompletableFuture<Permit> reader =
                     RecipeServer.inThread(() -> lockOf(paused).acquireRead(LONG));
             awaitQueue(2);

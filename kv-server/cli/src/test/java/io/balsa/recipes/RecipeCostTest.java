@@ -83,39 +83,6 @@ final class RecipeCostTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"semaphore", "reader", "writer"})
-    void aHandoffTakesOneCallToQueueAndThenOnlyWaits(String recipe) {
-        String name = "cheap-" + recipe;
-        try (BalsaClient own = observed()) {
-            Lease first = switch (recipe) {
-                case "semaphore" -> client.semaphore(name, 1).acquire(LONG);
-                case "reader" -> client.readWriteLock(name).acquireWrite(LONG);
-                default -> client.readWriteLock(name).acquireRead(LONG);
-            };
-            CompletableFuture<Lease> second = RecipeServer.inThread(() -> switch (recipe) {
-                case "semaphore" -> own.semaphore(name, 1).acquire(LONG);
-                case "reader" -> own.readWriteLock(name).acquireRead(LONG);
-                default -> own.readWriteLock(name).acquireWrite(LONG);
-            });
-            RecipeServer.eventually(() -> calls.size() > 1);
-            long entry = client.lock((recipe.equals("semaphore") ? "semaphores/" : "rwlocks/") + name)
-                    .info()
-                    .map(lock -> lock.queue().isEmpty()
-                            ? lock.holder().fence()
-                            : lock.queue().getLast().lease())
-                    .orElseThrow();
-            first.close();
-            try (Lease granted = second.join()) {
-                assertThat(granted.id()).as("the lease of the queue entry").isEqualTo(entry);
-                assertThat(calls).startsWith(recipe.equals("writer") ? "lock" : "permit", "lock");
-                if (granted instanceof Permit permit) {
-                    assertThat(client.get(permit.key()).orElseThrow().lease()).isEqualTo(entry);
-                }
-            }
-        }
-    }
-
     @Test
     void aFreePermitDoesNotOvertakeTheQueue() {
         try (Held _ = client.lock("semaphores/queued").acquire(LONG);

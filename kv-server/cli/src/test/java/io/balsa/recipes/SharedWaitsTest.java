@@ -211,8 +211,8 @@ final class SharedWaitsTest {
                         ? client.semaphore("s" + i, 1).acquire(HOUR)
                         : client.readWriteLock("r" + (i - 20)).acquireWrite(HOUR)));
         eventually(() -> targets.stream()
-                .anyMatch(target -> isStream(target) && target.split("prefix=|lock=", -1).length > waits.size() - 4));
-        eventually(() -> server.waiters() <= 1 + 4); // The first four waits keep their long polls for longer.
+                .anyMatch(target -> isStream(target) && target.split("prefix=", -1).length > waits.size()));
+        eventually(() -> server.waiters() == 1);
 
         permits.forEach(Permit::close);
         readers.forEach(Permit::close);

@@ -207,7 +207,7 @@ public final class CommandCodec {
     private static final class Encoder {
         /** The encoders, indexed by command version. Index 0 is unused. */
         static final Encoder[] BY_VERSION = {
-            of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7), of(8), of(9), of(10), of(11), of(12)
+            of(0), of(1), of(2), of(3), of(4), of(5), of(6), of(7), of(8), of(9), of(10), of(11)
         };
 
         private final byte[] head;

@@ -22,7 +22,6 @@ import java.util.List;
  *   kind:1 = 33  End of an etcd lease, as 13
  *   kind:1 = 49  StepDown   nameLength:2 | name | fence:8
  *   kind:1 = 50  KeepAliveAll  count:2 | lease:8 for each
- *   kind:1 = 51  Acquire of a permit, as 14 | permits:4
  * </pre>
  */
 final class LeaseCodec {
@@ -36,7 +35,6 @@ final class LeaseCodec {
     private static final byte REVOKE_ETCD = 33;
     private static final byte STEP_DOWN = 49;
     private static final byte KEEP_ALIVE_ALL = 50;
-    private static final byte CLAIM = 51;
 
     private final byte[] head;
 
@@ -91,15 +89,13 @@ final class LeaseCodec {
     private ByteBuffer acquire(LeaseCommand.Acquire acquire) {
         byte[] name = acquire.name().sharedBytes();
         ByteBuffer value = acquire.value();
-        boolean isClaim = acquire.isClaim();
-        ByteBuffer out = begin(isClaim ? CLAIM : ACQUIRE, 2 + name.length + 20 + value.remaining() + (isClaim ? 4 : 0))
+        return begin(ACQUIRE, 2 + name.length + 20 + value.remaining())
                 .putShort((short) name.length)
                 .put(name)
                 .putLong(acquire.ttlMillis())
                 .putLong(acquire.waitMillis())
                 .putInt(value.remaining())
                 .put(value.duplicate());
-        return isClaim ? out.putInt(acquire.permits()) : out;
     }
 
     private ByteBuffer stepDown(LeaseCommand.StepDown stepDown) {
@@ -123,20 +119,10 @@ final class LeaseCodec {
             case ACQUIRE ->
                 new LeaseCommand.Acquire(
                         CommandCodec.readKey(in), in.getLong(), in.getLong(), CommandCodec.readValue(in));
-            case CLAIM -> readClaim(in);
             case STEP_DOWN -> new LeaseCommand.StepDown(CommandCodec.readKey(in), in.getLong());
             case ELAPSED -> new LeaseCommand.Elapsed(in.getInt());
             default -> throw new MalformedCommandException("unknown command type " + kind);
         };
-    }
-
-    private static LeaseCommand readClaim(ByteBuffer in) throws MalformedCommandException {
-        var claim = new LeaseCommand.Acquire(
-                CommandCodec.readKey(in), in.getLong(), in.getLong(), CommandCodec.readValue(in), in.getInt());
-        if (!claim.isClaim()) {
-            throw new MalformedCommandException("a claim has no permits");
-        }
-        return claim;
     }
 
     static boolean isRenewal(byte kind) {

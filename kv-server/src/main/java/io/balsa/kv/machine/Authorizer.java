@@ -129,19 +129,10 @@ final class Authorizer {
             case LeaseCommand.KeepAlive keepAlive -> mayRenewOrRevoke(keepAlive.lease());
             case LeaseCommand.KeepAliveAll _ -> true; // Each renewal is checked when it is applied.
             case LeaseCommand.Revoke revoke -> mayRenewOrRevoke(revoke.lease());
-            case LeaseCommand.Acquire acquire -> isPermitted(Role.Permission.LOCK, acquire.name()) && mayClaim(acquire);
+            case LeaseCommand.Acquire acquire -> isPermitted(Role.Permission.LOCK, acquire.name());
             case LeaseCommand.StepDown(Key name, long fence) -> mayRelease(name, fence);
             case LeaseCommand.Elapsed _, AccessCommand _, HistoryCommand _ -> isOperator();
         };
-    }
-
-    /** A claim creates a key, and reveals the number of its siblings. */
-    private boolean mayClaim(LeaseCommand.Acquire acquire) {
-        return !acquire.isClaim()
-                || mayWrite(
-                        KeyRange.ofPrefix(
-                                LeaseCommand.permitPrefix(acquire.name()).sharedBytes()),
-                        true);
     }
 
     /** Checks the conditions and both branches. Conditions need read permission, because they reveal key contents. */

@@ -12,10 +12,8 @@ final class ChangeRecorder {
     private final ChangeListener listener;
     private final History history;
     private final PendingSteps pending;
-    private final DueClaims claims;
 
-    ChangeRecorder(ChangeListener listener, History history, PendingSteps pending, DueClaims claims) {
-        this.claims = claims;
+    ChangeRecorder(ChangeListener listener, History history, PendingSteps pending) {
         this.pending = pending;
         this.listener = listener;
         this.history = history;
@@ -49,9 +47,6 @@ final class ChangeRecorder {
 
     private void report(
             long revision, byte[] keyRecord, byte @Nullable [] before, byte @Nullable [] after, boolean expired) {
-        if (after == null) {
-            claims.keyRemoved(keyRecord);
-        }
         if (history.isEnabled()
                 && history.record(
                         revision, ChangeLog.kind(after, expired), keyRecord, orEmpty(after), orEmpty(before))) {

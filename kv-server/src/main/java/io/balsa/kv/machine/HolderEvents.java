@@ -25,11 +25,8 @@ final class HolderEvents {
         listener.replaced();
     }
 
-    /** Reports that a lease is now the first in its lock's queue. A claim is never reported as a holder. */
+    /** Reports that a lease is now the first in its lock's queue. */
     void reachedHead(StoredLease lease, boolean holds) {
-        if (lease.isClaim()) {
-            return;
-        }
         if (holds) {
             StoredLease.QueueEntry entry = Objects.requireNonNull(lease.queueEntry());
             listener.acquired(entry.name(), lease.id(), entry.value(), lease.owner());
@@ -40,9 +37,7 @@ final class HolderEvents {
 
     void askedToStepDown(StoredLease holder, String user) {
         StoredLease.QueueEntry entry = Objects.requireNonNull(holder.queueEntry());
-        if (!holder.isClaim()) {
-            listener.askedToStepDown(entry.name(), holder.id(), entry.value(), holder.owner(), user);
-        }
+        listener.askedToStepDown(entry.name(), holder.id(), entry.value(), holder.owner(), user);
     }
 
     void ended(
@@ -53,9 +48,7 @@ final class HolderEvents {
             @Nullable ReleaseReason reported) {
         StoredLease.QueueEntry entry = lease.queueEntry();
         ByteBuffer holderValue =
-                entry != null && entry.previous() == 0 && !lease.isClaim() && !passedOver.remove(lease.id())
-                        ? entry.value()
-                        : null;
+                entry != null && entry.previous() == 0 && !passedOver.remove(lease.id()) ? entry.value() : null;
         listener.ended(new LeaseEnd(
                 lease.id(),
                 lease.owner(),

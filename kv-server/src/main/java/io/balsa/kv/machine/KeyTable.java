@@ -76,16 +76,6 @@ final class KeyTable {
                 modRevision, version, createRevision, previous(put.key(), previous, put.returnPrevious()));
     }
 
-    /** Creates a short key that does not exist, at the last revision, which the current log entry must have allocated. */
-    void create(Key key, ByteBuffer value, long lease) {
-        long createdAt = revision.last();
-        byte[] record = Tables.keyRecord(key);
-        byte[] created = Tables.keyValueRecord(createdAt, createdAt, 1, lease, value);
-        records.put(record, null, created);
-        changes.changed(createdAt, record, null, created);
-        leases.attach(lease, key);
-    }
-
     Outcome delete(Command.Delete delete) {
         byte[] record = Tables.keyRecord(delete.key());
         byte[] previous = records.get(record);

@@ -48,7 +48,6 @@ public final class KvStateMachine {
     private final LeaseTable leaseTable;
     private final LockTable locks;
     private final KeyTable keys;
-    private final Permits permits;
     private final LeaseStatistics statistics;
     private final Transactions transactions;
     private final ReadAhead readAhead;
@@ -85,9 +84,8 @@ public final class KvStateMachine {
         this.history = new History(records, state, revision, rules, limits.historyEntryBytes());
         HistoryQueries historyQueries = new HistoryQueries(state, history, revision, leaseTable);
         this.historyView = new HistoryView(history, historyQueries);
-        DueClaims claims = new DueClaims(records, leaseTable);
-        ChangeRecorder recorder = new ChangeRecorder(changes, history, pending, claims);
-        this.locks = new LockTable(records, leaseTable, recorder, claims);
+        ChangeRecorder recorder = new ChangeRecorder(changes, history, pending);
+        this.locks = new LockTable(records, leaseTable, recorder);
         this.access = new AccessTable(records, state, revision, rules);
         this.queries = new Queries(
                 state,
@@ -100,7 +98,6 @@ public final class KvStateMachine {
                 new ChangedKeys(state, changes instanceof ChangeLog log ? log : null),
                 query -> lookupEarlierAttempt(query.command(), query.since()));
         this.keys = new KeyTable(records, revision, leaseTable, recorder, rules, pending);
-        this.permits = new Permits(state, keys, leaseTable, locks, revision, pending, claims);
         this.statistics = new LeaseStatistics(leaseTable);
         this.transactions = new Transactions(state, keys, leaseTable, locks, history, revision);
         this.readAhead = new ReadAhead(state, records, leaseTable, revision);
@@ -151,8 +148,7 @@ public final class KvStateMachine {
 
     /**
      * Like {@link #apply}, but leaves the keys of deleted ranges, ended leases and large transactions to
-     * {@link #continueApply}, which also grants permits. On return, the outcome and the revision are final, and so are the
-     * locks, except that claims may still leave their queues. The listener has received
+     * {@link #continueApply}. On return, the outcome, the revision and the locks are final. The listener has received
      * all changes once {@link #isApplying} is false.
      */
     public Outcome beginApply(long index, ByteBuffer command) {
@@ -169,7 +165,6 @@ public final class KvStateMachine {
             outcome = new Outcome.Invalid(revision.last(), malformed.reason());
         }
         readAhead.reset();
-        permits.queueNextStep();
         if (!isApplying()) {
             records.applied(index);
         }
@@ -200,7 +195,6 @@ public final class KvStateMachine {
         long before = work();
         do {
             pending.runNext();
-            permits.queueNextStep();
         } while (isApplying() && work() - before < workMax);
         if (!isApplying()) {
             records.applied(state.lastApplied() + 1);
@@ -475,7 +469,6 @@ public final class KvStateMachine {
                             leaseTable,
                             locks,
                             keys,
-                            permits,
                             revision,
                             statistics,
                             owner(),

@@ -2,7 +2,6 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.Key;
 import io.balsa.kv.KeyRange;
-import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +57,6 @@ final class LeaseTable {
      */
     private long usedIdsEnd;
 
-    private boolean mayHaveClaims;
-
     LeaseTable(Records records, MeteredState state, StateLimits limits, VersionRules rules) {
         this.records = records;
         this.state = state;
@@ -79,11 +76,9 @@ final class LeaseTable {
         byte[] etcdId = records.get(Tables.ETCD_LEASE_ID);
         lastEtcdId = etcdId == null ? 0 : Tables.number(etcdId, 0);
         deadlines.clear();
-        mayHaveClaims = false;
         if (count > 0) {
             state.scan(Tables.leasesFrom(), Tables.leasesTo(), false, (key, record) -> {
                 StoredLease lease = StoredLease.read(Tables.number(key, 1), record);
-                mayHaveClaims |= lease.isClaim();
                 deadlines.add(lease.deadline(), lease.id());
                 return true;
             });
@@ -112,11 +107,6 @@ final class LeaseTable {
 
     boolean isFull() {
         return count >= limits.leases();
-    }
-
-    /** Returns false only if no lease is a claim. Servers may differ in this, so it must affect no result. */
-    boolean mayHaveClaims() {
-        return mayHaveClaims;
     }
 
     long count() {
@@ -204,7 +194,6 @@ final class LeaseTable {
     void add(StoredLease lease) {
         records.put(Tables.leaseRecord(lease.id()), lease.toRecord());
         deadlines.add(lease.deadline(), lease.id());
-        mayHaveClaims |= lease.isClaim();
         count++;
         writeTime();
         // The deadline heap has at most two entries per existing lease; the second is added when a waiter acquires its
@@ -361,14 +350,6 @@ final class LeaseTable {
                 .filter(range -> range.contains(single))
                 .findFirst()
                 .orElse(null);
-    }
-
-    /** Returns the lock whose permit is attached to the lease, or null if its first key is not its permit. */
-    @Nullable
-    Key lockOfPermit(StoredLease lease) {
-        Key key = lease.keys() == 0 ? null : firstKey(lease.id(), Tables.keyOfLeaseRecord(lease.id(), null));
-        Key lock = key == null ? null : Permits.lockOf(key.sharedBytes(), 0);
-        return lock != null && Objects.equals(LeaseCommand.permitKey(lock, lease.id()), key) ? lock : null;
     }
 
     private @Nullable Key firstKey(long lease, byte[] from) {

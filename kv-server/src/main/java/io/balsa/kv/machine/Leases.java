@@ -21,7 +21,6 @@ final class Leases {
     private final LeaseTable leases;
     private final LockTable locks;
     private final KeyTable keys;
-    private final Permits permits;
     private final Revision revision;
     private final LeaseStatistics statistics;
 
@@ -40,7 +39,6 @@ final class Leases {
             LeaseTable leases,
             LockTable locks,
             KeyTable keys,
-            Permits permits,
             Revision revision,
             LeaseStatistics statistics,
             @Nullable String owner,
@@ -50,7 +48,6 @@ final class Leases {
         this.leases = leases;
         this.locks = locks;
         this.keys = keys;
-        this.permits = permits;
         this.revision = revision;
         this.statistics = statistics;
         this.owner = owner;
@@ -141,23 +138,14 @@ final class Leases {
         leases.skipIdsInUse(revision);
         long id = revision.allocate();
         long ttl = acquire.ttlMillis();
-        if (acquire.takesPermit()
-                && permits.grantImmediately(
-                        acquire,
-                        StoredLease.plain(id, leases.deadline(ttl), ttl).withOwner(owner))) {
-            return new Outcome.Granted(id, id, ttl);
-        }
-        boolean holds =
-                holder == 0 && (!acquire.isClaim() || (!acquire.takesPermit() && permits.hasNoPermits(acquire.name())));
         long deadline = leases.deadline(holder == 0 ? ttl : acquire.waitMillis() + ttl);
-        StoredLease.QueueEntry queueEntry =
-                locks.join(acquire.name(), id, acquire.value(), holds ? 0 : acquire.permits());
+        StoredLease.QueueEntry queueEntry = locks.join(acquire.name(), id, acquire.value());
         StoredLease lease = StoredLease.forLock(queueEntry, id, deadline, ttl).withOwner(owner);
         leases.add(lease);
-        if (holds) {
+        if (holder == 0) {
             locks.holders.reachedHead(lease, true);
         }
-        return holds ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
+        return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
     }
 
     private Outcome askToStepDown(LeaseCommand.StepDown stepDown) {

@@ -2,7 +2,6 @@ package io.balsa.kv.machine;
 
 import io.balsa.kv.Holder;
 import io.balsa.kv.Key;
-import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LockListener;
 import io.balsa.kv.TxnCondition;
 import io.balsa.kv.Waiter;
@@ -21,18 +20,16 @@ final class LockTable {
     private static final int LAST_AT = 8;
     private static final int STEP_DOWN_AT = 16;
     private static final int WAITERS_EXAMINED_MAX = 100;
-    static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0).asReadOnlyBuffer();
+    private static final ByteBuffer NO_VALUE = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     final HolderEvents holders = new HolderEvents();
 
     private final Records records;
     private final LeaseTable leases;
     private final ChangeRecorder changes;
-    private final DueClaims claims;
     private LockListener listener = LockListener.NONE;
 
-    LockTable(Records records, LeaseTable leases, ChangeRecorder changes, DueClaims claims) {
-        this.claims = claims;
+    LockTable(Records records, LeaseTable leases, ChangeRecorder changes) {
         this.records = records;
         this.leases = leases;
         this.changes = changes;
@@ -57,7 +54,7 @@ final class LockTable {
     }
 
     /** Returns whether the entries from {@code first} to {@code last}, or to the end if that is 0, all have the value. */
-    boolean haveValue(long first, long last, ByteBuffer value) {
+    private boolean haveValue(long first, long last, ByteBuffer value) {
         long next = first;
         for (int seen = 0; next != 0 && seen < TxnCondition.QueueValuesAre.ENTRIES_MAX; seen++) {
             StoredLease lease = findQueued(next);
@@ -70,28 +67,6 @@ final class LockTable {
             next = queueEntryOf(lease).next();
         }
         return next == 0 && last == 0;
-    }
-
-    /**
-     * Returns the first unexpired claim without a limit that only entries with its value precede, or null. An empty value does
-     * not count, so that the release of an ordinary lock does not examine its queue.
-     */
-    @Nullable
-    StoredLease findSharer(Key name) {
-        StoredLease lease = findQueued(holder(name));
-        ByteBuffer value = lease == null ? NO_VALUE : queueEntryOf(lease).value();
-        for (int seen = 0;
-                lease != null && value.hasRemaining() && seen < TxnCondition.QueueValuesAre.ENTRIES_MAX;
-                seen++) {
-            lease = findQueued(queueEntryOf(lease).next());
-            if (lease == null || !queueEntryOf(lease).value().equals(value)) {
-                return null;
-            }
-            if (queueEntryOf(lease).permits() == LeaseCommand.PERMITS_UNLIMITED && !leases.isExpired(lease)) {
-                return lease;
-            }
-        }
-        return null;
     }
 
     /** Returns the value that the holder supplied when it requested the lock. */
@@ -137,22 +112,18 @@ final class LockTable {
     }
 
     /** Appends the lease {@code id} to the lock's queue, and returns the queue entry to store in that new lease. */
-    StoredLease.QueueEntry join(Key name, long id, ByteBuffer value, int permits) {
+    StoredLease.QueueEntry join(Key name, long id, ByteBuffer value) {
         byte[] record = Tables.lockRecord(name);
         byte[] queue = records.get(record);
         StoredLease last = queue == null ? null : findQueued(Tables.number(queue, LAST_AT));
         if (queue == null || last == null) {
             records.put(record, queue, Tables.numbers(id, id));
-            if (permits == 0) {
-                changes.lockChanged(id, record, id, value);
-            } else {
-                claims.reachedHead(name);
-            }
-            return new StoredLease.QueueEntry(0, 0, name, value, permits);
+            changes.lockChanged(id, record, id, value);
+            return new StoredLease.QueueEntry(0, 0, name, value);
         }
         leases.update(last, last.withQueueEntry(queueEntryOf(last).withNext(id)));
         records.put(record, queue, withLast(queue, id));
-        return new StoredLease.QueueEntry(last.id(), 0, name, value, permits);
+        return new StoredLease.QueueEntry(last.id(), 0, name, value);
     }
 
     /**
@@ -171,7 +142,6 @@ final class LockTable {
                     previous, previous.withQueueEntry(queueEntryOf(previous).withNext(queueEntry.next())));
         }
         if (next != null) {
-            claims.entryLeft(queueEntry.name());
             StoredLease moved = next.withQueueEntry(queueEntryOf(next).withPrevious(queueEntry.previous()));
             boolean holds = previous == null && !leases.isExpired(next);
             long deadline = Math.min(next.deadline(), leases.deadline(next.ttlMillis()));
@@ -179,11 +149,13 @@ final class LockTable {
             if (previous == null) {
                 holders.reachedHead(next, holds);
             }
-            if (holds && next.isClaim()) {
-                claims.reachedHead(queueEntry.name());
-            } else if (holds) {
+            if (holds) {
                 listener.queueEntryChanged(next.id());
-                reportHolder(next, revision);
+                changes.lockChanged(
+                        revision,
+                        Tables.lockRecord(queueEntry.name()),
+                        next.id(),
+                        queueEntryOf(next).value());
             }
         }
         listener.queueEntryChanged(lease.id());
@@ -193,22 +165,6 @@ final class LockTable {
         if (previous == null || next == null) {
             updateEnds(queueEntry.name(), previous, next);
         }
-    }
-
-    /** Turns the claim at the head of a queue into an ordinary holder. */
-    void makeHolder(StoredLease claim) {
-        StoredLease.QueueEntry entry = queueEntryOf(claim);
-        StoredLease holder =
-                claim.withQueueEntry(new StoredLease.QueueEntry(0, entry.next(), entry.name(), entry.value(), 0));
-        leases.update(claim, holder);
-        holders.reachedHead(holder, true);
-        listener.queueEntryChanged(holder.id());
-    }
-
-    /** Reports the first entry of a queue to the watches of its lock. */
-    void reportHolder(StoredLease first, long revision) {
-        StoredLease.QueueEntry entry = queueEntryOf(first);
-        changes.lockChanged(revision, Tables.lockRecord(entry.name()), first.id(), entry.value());
     }
 
     /** Updates or removes the lock's record after its first or last lease has left the queue. */

@@ -187,19 +187,14 @@ final class Queries {
     private QueryResult findQueueEntry(Query.QueueEntry query) {
         StoredLease lease = leases.findAlive(query.lease());
         StoredLease.QueueEntry queueEntry = lease == null ? null : lease.queueEntry();
-        Key lock = lease == null ? null : queueEntry == null ? leases.lockOfPermit(lease) : queueEntry.name();
-        if (lease == null || lock == null) {
-            return new QueryResult.QueueEntry(revision.last(), query.lease(), 0, 0, null);
-        }
-        Holder holder;
-        if (queueEntry == null) {
-            long remaining = leases.remainingMillis(lease);
-            holder = new Holder(lock, lease.id(), LockTable.NO_VALUE, lease.ttlMillis(), remaining, List.of(), null);
-        } else {
-            holder = lease.isClaim() && queueEntry.previous() == 0 ? null : locks.find(lock, 0);
-        }
-        return new QueryResult.QueueEntry(
-                revision.last(), query.lease(), lease.ttlMillis(), lease.deadline() - leases.now(), holder);
+        return lease == null || queueEntry == null
+                ? new QueryResult.QueueEntry(revision.last(), query.lease(), 0, 0, null)
+                : new QueryResult.QueueEntry(
+                        revision.last(),
+                        query.lease(),
+                        lease.ttlMillis(),
+                        lease.deadline() - leases.now(),
+                        locks.find(queueEntry.name(), 0));
     }
 
     private QueryResult executeAsCaller(Query.Authenticated authenticated) {

@@ -185,7 +185,6 @@ public final class RenewalForecast {
                 || locks.askedBy(lease) != null
                 || mayEnd(lease, earlier)
                 || mayLosePermission(caller, earlier)
-                || mayGetPermit(lease)
                 || !isPermitted.test(command)) {
             return null;
         }
@@ -199,11 +198,6 @@ public final class RenewalForecast {
         return Math.max(storedDeadline, earlier.renewedDeadline) <= clock
                 || !isApplied(earlier.revokeIndex)
                 || lease.createdForKey();
-    }
-
-    /** Any entry may attach a permit to a claim, whose owner may no longer write that key. */
-    private boolean mayGetPermit(StoredLease lease) {
-        return lease.isClaim() && access.current().isAuthEnabled();
     }
 
     private boolean mayLosePermission(Credential caller, Effects earlier) {

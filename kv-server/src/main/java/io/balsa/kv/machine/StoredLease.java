@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  *                                       type:1 = 1  ownKey, to the end; empty once that key is detached
  *                                       type:1 = 2  previous:8 | next:8 | nameLength:2 | name | value, to the end
  *                                       type:1 = 3  an etcd lease
- *                                       type:1 = 8  a claim: permits:4 | the fields of type 2
  *                                       type:1 + 4  ownerLength:1 | owner | the fields of the base type
  * </pre>
  *
@@ -42,21 +41,16 @@ record StoredLease(
     private static final byte IN_A_QUEUE = 2;
     private static final byte ETCD = 3;
     private static final byte IS_OWNED = 4;
-    private static final byte CLAIM = 8;
     private static final int FIXED_BYTES = 21;
 
-    /**
-     * An entry in the queue of the lock {@code name}, with its neighbors' lease IDs; 0 at either end.
-     *
-     * @param permits the limit of a claim, or 0 for an ordinary entry
-     */
-    record QueueEntry(long previous, long next, Key name, ByteBuffer value, int permits) {
+    /** An entry in the queue of the lock {@code name}, with its neighbors' lease IDs; 0 at either end. */
+    record QueueEntry(long previous, long next, Key name, ByteBuffer value) {
         QueueEntry withPrevious(long other) {
-            return new QueueEntry(other, next, name, value, permits);
+            return new QueueEntry(other, next, name, value);
         }
 
         QueueEntry withNext(long other) {
-            return new QueueEntry(previous, other, name, value, permits);
+            return new QueueEntry(previous, other, name, value);
         }
     }
 
@@ -81,11 +75,6 @@ record StoredLease(
         return keys + (ownKey == null ? 0 : 1);
     }
 
-    /** Returns whether the lease waits in a queue for a permit, or for the end of all permits; see {@link Permits}. */
-    boolean isClaim() {
-        return queueEntry != null && queueEntry.permits != 0;
-    }
-
     StoredLease withDeadline(long newDeadline) {
         return new StoredLease(id, newDeadline, ttlMillis, keys, createdForKey, ownKey, queueEntry, owner, kind);
     }
@@ -98,7 +87,7 @@ record StoredLease(
         return new StoredLease(id, deadline, ttlMillis, keys, createdForKey, null, queueEntry, owner, kind);
     }
 
-    StoredLease withQueueEntry(@Nullable QueueEntry newQueueEntry) {
+    StoredLease withQueueEntry(QueueEntry newQueueEntry) {
         return new StoredLease(id, deadline, ttlMillis, keys, createdForKey, ownKey, newQueueEntry, owner, kind);
     }
 
@@ -111,7 +100,7 @@ record StoredLease(
         record.putLong(deadline).putLong(ttlMillis).putInt(keys);
         byte type = kind == LeaseKind.ETCD
                 ? ETCD
-                : createdForKey ? CREATED_FOR_KEY : queueEntry == null ? PLAIN : isClaim() ? CLAIM : IN_A_QUEUE;
+                : createdForKey ? CREATED_FOR_KEY : queueEntry == null ? PLAIN : IN_A_QUEUE;
         if (owner == null) {
             record.put(type);
         } else {
@@ -121,9 +110,6 @@ record StoredLease(
         if (createdForKey) {
             record.put(ownKey == null ? new byte[0] : ownKey.sharedBytes());
         } else if (queueEntry != null) {
-            if (isClaim()) {
-                record.putInt(queueEntry.permits);
-            }
             record.putLong(queueEntry.previous).putLong(queueEntry.next);
             record.putShort((short) queueEntry.name.length()).put(queueEntry.name.sharedBytes());
             record.put(queueEntry.value.duplicate());
@@ -134,7 +120,7 @@ record StoredLease(
     private int restBytes() {
         int ownerBytes = owner == null ? 0 : 1 + owner.length();
         if (queueEntry != null) {
-            return ownerBytes + (isClaim() ? 22 : 18) + queueEntry.name.length() + queueEntry.value.remaining();
+            return ownerBytes + 18 + queueEntry.name.length() + queueEntry.value.remaining();
         }
         return ownerBytes + (ownKey == null ? 0 : ownKey.length());
     }
@@ -165,14 +151,13 @@ record StoredLease(
                 Key ownKey = in.hasRemaining() ? Key.wrap(OutcomeCodec.readRemaining(in)) : null;
                 yield new StoredLease(id, deadline, ttlMillis, keys, true, ownKey, null, null, LeaseKind.NATIVE);
             }
-            case IN_A_QUEUE, CLAIM -> {
-                int permits = type == CLAIM ? in.getInt() : 0;
+            case IN_A_QUEUE -> {
                 long previous = in.getLong();
                 long next = in.getLong();
                 byte[] name = new byte[Short.toUnsignedInt(in.getShort())];
                 in.get(name);
                 QueueEntry queueEntry = new QueueEntry(
-                        previous, next, Key.wrap(name), in.slice().asReadOnlyBuffer(), permits);
+                        previous, next, Key.wrap(name), in.slice().asReadOnlyBuffer());
                 yield forLock(queueEntry, id, deadline, ttlMillis).withKeys(keys);
             }
             default -> throw new AssertionError("unknown stored lease type " + type);

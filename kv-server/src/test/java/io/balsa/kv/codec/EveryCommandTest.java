@@ -57,7 +57,6 @@ class EveryCommandTest {
             new LeaseCommand.Revoke(7),
             new LeaseCommand.StepDown(KEY, 7),
             new LeaseCommand.Acquire(KEY, 1_000, 10, VALUE),
-            new LeaseCommand.Acquire(KEY, 1_000, LeaseCommand.QUEUE_ONLY_WAIT_MILLIS, VALUE, 3),
             new LeaseCommand.Elapsed(10),
             new AccessCommand.SetAuthEnabled(true, TOKEN),
             new AccessCommand.PutRole(new Role("role", List.of(GRANT), Role.ClusterPermission.VIEW)),

@@ -23,10 +23,8 @@ import org.junit.jupiter.api.Test;
 /** Whoever is told of each change of a lock knows at each revision who holds it. */
 class LockChangesTest {
     private static final int ENTRIES = 20_000;
-    private static final int[] LIMITS = {1, 2, 2, 2, LeaseCommand.PERMITS_UNLIMITED, LeaseCommand.PERMITS_NONE};
 
     private final Map<Key, Long> told = new HashMap<>();
-    private final Map<Key, Long> toldAt = new HashMap<>();
     private final KvStateMachine machine = new KvStateMachine(new MemoryState(), new ChangeListener() {
         @Override
         public void changed(long revision, byte[] keyRecord, byte @Nullable [] record) {}
@@ -36,9 +34,6 @@ class LockChangesTest {
             assertThat(revision).isGreaterThanOrEqualTo(fence);
             assertThat(StandardCharsets.UTF_8.decode(value.duplicate()).toString())
                     .isEqualTo(fence == 0 ? "" : Tables.key(lockRecord).toString());
-            assertThat(Long.valueOf(revision))
-                    .as("one change per revision")
-                    .isNotEqualTo(toldAt.put(Tables.key(lockRecord), revision));
             told.put(Tables.key(lockRecord), fence);
         }
 
@@ -66,10 +61,7 @@ class LockChangesTest {
     private LeaseCommand command(SplittableRandom random, Key[] locks) {
         Key lock = locks[random.nextInt(locks.length)];
         long lease = Math.max(1, machine.revision() - random.nextInt(8));
-        return switch (random.nextInt(8)) {
-            case 6, 7 ->
-                new LeaseCommand.Acquire(
-                        lock, 1_000 + random.nextInt(500), 1, lock.toBuffer(), LIMITS[random.nextInt(LIMITS.length)]);
+        return switch (random.nextInt(6)) {
             case 0, 1 ->
                 new LeaseCommand.Acquire(lock, 1_000 + random.nextInt(500), random.nextInt(2_000), lock.toBuffer());
             case 2 -> new LeaseCommand.Revoke(lease);

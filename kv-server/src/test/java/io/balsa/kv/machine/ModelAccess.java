@@ -227,15 +227,8 @@ final class ModelAccess {
                 txn.then().forEach(operation -> collectRequirements(operation, requirements, leases));
                 txn.otherwise().forEach(operation -> collectRequirements(operation, requirements, leases));
             }
-            case LeaseCommand.Acquire acquire -> {
+            case LeaseCommand.Acquire acquire ->
                 requirements.add(requirement(KeyRange.of(acquire.name()), Role.Permission.LOCK));
-                if (acquire.isClaim()) {
-                    KeyRange permits =
-                            KeyRange.ofPrefix(Key.of(acquire.name() + "/").toBytes());
-                    requirements.add(requirement(permits, Role.Permission.READ));
-                    requirements.add(requirement(permits, Role.Permission.WRITE));
-                }
-            }
             case LeaseCommand.StepDown request -> {
                 requirements.add(requirement(KeyRange.of(request.name()), Role.Permission.LOCK));
                 leases.add(request.fence());

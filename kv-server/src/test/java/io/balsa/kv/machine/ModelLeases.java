@@ -5,10 +5,8 @@ import io.balsa.kv.KeyValue;
 import io.balsa.kv.LeaseCommand;
 import io.balsa.kv.LeaseKind;
 import io.balsa.kv.Outcome;
-import io.balsa.kv.RandomCommands;
 import io.balsa.kv.TxnCondition;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,9 +37,6 @@ final class ModelLeases {
     private final Map<Long, Key> ownKeys = new HashMap<>();
     private final Set<Long> etcdLeases = new HashSet<>();
     private final Set<Long> steppingDown = new HashSet<>();
-    /** The limit of each queued claim. */
-    private final Map<Long, Integer> claims = new HashMap<>();
-
     private long lastEtcdId;
     private long now;
 
@@ -207,85 +202,10 @@ final class ModelLeases {
             return new Outcome.LockHeld(revision, holder, get(holder).value);
         }
         long id = revision + 1;
-        boolean isTurn = holder == 0
-                || (acquire.permits() == LeaseCommand.PERMITS_UNLIMITED
-                        && holds(new TxnCondition.QueueValuesAre(acquire.name(), 0, acquire.value())));
-        boolean isWriter = acquire.permits() == LeaseCommand.PERMITS_NONE;
-        boolean holds = holder == 0
-                && (!acquire.isClaim() || (isWriter && permitsOf(acquire.name()).isEmpty()));
-        if (acquire.isClaim()
-                && !isWriter
-                && isTurn
-                && agrees(acquire.name(), acquire.permits())
-                && !isFull(acquire.name(), acquire.permits())) {
-            leases.put(id, new Lease(id, deadline(ttl), ttl, false, acquire.value()));
-            addPermit(acquire.name(), acquire.permits(), id, id);
-            return new Outcome.Granted(id, id, ttl);
-        }
         queues.computeIfAbsent(acquire.name(), name -> new ArrayList<>()).add(id);
         long wait = holder == 0 ? 0 : acquire.waitMillis();
         leases.put(id, new Lease(id, deadline(ttl + wait), ttl, false, acquire.value()));
-        if (acquire.isClaim() && !holds) {
-            claims.put(id, acquire.permits());
-        }
-        return holds ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
-    }
-
-    /** Settles the claims whose turn has come. Assumes that no client writes the key of a future permit. */
-    void grantPermits(long revision) {
-        for (Key lock : List.copyOf(queues.keySet())) {
-            for (long id = nextToSettle(lock); id != 0; id = nextToSettle(lock)) {
-                int permits = claims.getOrDefault(id, 0);
-                leaveQueue(id);
-                if (agrees(lock, permits) && keysOf(id).isEmpty()) {
-                    addPermit(lock, permits, id, revision);
-                }
-            }
-        }
-    }
-
-    /** Ignores a writer's claim, because only a wait shows when that becomes the holder. */
-    private long nextToSettle(Key lock) {
-        List<Long> queue = queues.getOrDefault(lock, List.of());
-        for (int i = 0; i < queue.size() && i <= TxnCondition.QueueValuesAre.ENTRIES_MAX; i++) {
-            long id = queue.get(i);
-            ByteBuffer value = get(id).value;
-            if (i > 0 && !(value.hasRemaining() && value.equals(get(queue.getFirst()).value))) {
-                break;
-            }
-            int permits = isAlive(id) ? claims.getOrDefault(id, 0) : 0;
-            if (permits == LeaseCommand.PERMITS_UNLIMITED
-                    || (i == 0 && permits > 0 && !(agrees(lock, permits) && isFull(lock, permits)))) {
-                return id;
-            }
-        }
-        return 0;
-    }
-
-    private List<KeyValue> permitsOf(Key lock) {
-        return keys.values().stream()
-                .filter(item -> RandomCommands.latin(item.key().toBytes()).matches(lock + "/0[0-9]{19}"))
-                .toList();
-    }
-
-    private boolean isFull(Key lock, int permits) {
-        return permits > 0 && permitsOf(lock).size() >= permits;
-    }
-
-    private boolean agrees(Key lock, int permits) {
-        return permits < 0
-                || permitsOf(lock).stream()
-                        .limit(1)
-                        .allMatch(item -> item.value().equals(text(permits)));
-    }
-
-    private void addPermit(Key lock, int permits, long lease, long revision) {
-        Key key = Key.of(String.format("%s/%020d", lock, lease));
-        keys.put(key, new KeyValue(key, text(permits < 0 ? 1 : permits), 1, revision, revision, lease));
-    }
-
-    private static ByteBuffer text(int number) {
-        return StandardCharsets.US_ASCII.encode(String.valueOf(number));
+        return holder == 0 ? new Outcome.Granted(id, id, ttl) : new Outcome.Waiting(id, id, ttl);
     }
 
     private Outcome elapse(int millis, long revision, LongConsumer onRevisionEnd) {
@@ -299,11 +219,7 @@ final class ModelLeases {
             keysEnded += end(first.get().id);
             ended++;
             if (takesRevision) {
-                last++;
-                if (leases.keySet().stream().noneMatch(id -> !isAlive(id) && endTakesRevision(id))) {
-                    grantPermits(last);
-                }
-                onRevisionEnd.accept(last);
+                onRevisionEnd.accept(++last);
             }
             first = firstExpired();
         }
@@ -321,13 +237,6 @@ final class ModelLeases {
         deleted.forEach(keys::remove);
         leases.remove(id);
         etcdLeases.remove(id);
-        leaveQueue(id);
-        return deleted.size();
-    }
-
-    private void leaveQueue(long id) {
-        claims.remove(id);
-        steppingDown.remove(id);
         for (Map.Entry<Key, List<Long>> queue : List.copyOf(queues.entrySet())) {
             boolean held = queue.getValue().get(0) == id;
             queue.getValue().remove(id);
@@ -338,5 +247,6 @@ final class ModelLeases {
                 leases.put(promoted.id, promoted.until(Math.min(promoted.deadline, deadline(promoted.ttl))));
             }
         }
+        return deleted.size();
     }
 }

@@ -193,7 +193,6 @@ final class ModelStore {
                 : command instanceof Command.Fenced fenced ? fenced(fenced) : applyToKeys(command, 0);
         revision = outcome.revision();
         leases.keysHaveChanged();
-        leases.grantPermits(revision);
         history.record(revision, keys);
         return outcome;
     }

@@ -38,7 +38,7 @@ final class RecordFuzzTest implements FuzzTest {
                 StoredLease.plain(5, 6, 7).toRecord(),
                 StoredLease.forKey(Key.of("key"), 5, 6, 7).withKeys(2).toRecord(),
                 StoredLease.forLock(
-                                new StoredLease.QueueEntry(1, 2, Key.of("lock"), ByteBuffer.wrap(new byte[] {1}), 0),
+                                new StoredLease.QueueEntry(1, 2, Key.of("lock"), ByteBuffer.wrap(new byte[] {1})),
                                 5,
                                 6,
                                 7)

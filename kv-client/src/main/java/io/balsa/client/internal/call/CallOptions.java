@@ -134,8 +134,7 @@ public record CallOptions(
                 op == BatchEntry.Op.GET ? null : fence,
                 idempotencyKey,
                 null,
-                deadline,
-                null);
+                deadline);
     }
 
     /** Returns the leases and locks that must still be alive for the write to be sent. */

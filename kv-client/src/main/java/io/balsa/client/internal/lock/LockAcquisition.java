@@ -14,7 +14,6 @@ import io.balsa.client.internal.lease.LeaseRequest;
 import io.balsa.client.internal.lease.Leases;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lease.Waiter;
-import io.balsa.client.internal.request.KeyCalls;
 import io.balsa.client.internal.request.LockCalls;
 import io.balsa.client.internal.support.OneLine;
 import io.balsa.client.internal.support.TimeLimit;
@@ -33,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entry is {@linkplain RenewingLease#makeResumable resumable} until it holds the lock, so it keeps its position
  * through an outage. A long poll cannot tell a hung server from a busy lock, so it follows the entry's renewals.
- *
- * <p>For a {@linkplain LockSpec#claiming claim}, the result's lease may have a permit instead of the lock. A claim that is lost is
- * not repeated, because the servers may have dismissed it.
  */
 public final class LockAcquisition implements AutoCloseable {
     /** How many waiters after the holder the servers examine when they admit the sharer of a lock. */
@@ -73,7 +69,6 @@ public final class LockAcquisition implements AutoCloseable {
     private long blocker;
 
     private boolean isFirst;
-    private boolean isSeenOnStream;
     private boolean isHeld;
     private String lastError = "";
 
@@ -110,11 +105,6 @@ public final class LockAcquisition implements AutoCloseable {
         }
     }
 
-    /** Returns whether the servers have granted a writer's claim. A stream shows only that its entry is first. */
-    public boolean isClaimGranted() {
-        return lock.isClaim() && isHeld && !isSeenOnStream;
-    }
-
     /** Creates the queue entry. A caller that does not wait first lets this client's own release of the lock finish. */
     private RenewingLease join() {
         while (true) {
@@ -133,9 +123,6 @@ public final class LockAcquisition implements AutoCloseable {
             isFirst = waiter.join(sent).holds();
             RenewingLease created = Objects.requireNonNull(request).claim().makeResumable(this::renewalEnded);
             entry = created;
-            if (lock.isClaim()) {
-                created.grantor().features().recordAcceptedClaim();
-            }
             waiter.wakeOn(leases.startRenewing(created).lost());
             confirmed();
             if (isFirst || !mayBeEarly) {
@@ -163,16 +150,12 @@ public final class LockAcquisition implements AutoCloseable {
         if (wait == null) {
             wait = locks.newWait(lock, queued.id(), waiter);
         }
-        isSeenOnStream = !wait.mustPoll();
-        boolean isTurn = isSeenOnStream ? watch(wait, queued, time) : poll(wait, queued, time);
+        boolean isTurn = wait.mustPoll() ? poll(wait, queued, time) : watch(wait, queued, time);
         checkNotLost(queued);
         return isTurn;
     }
 
     private boolean watch(SharedWait shared, RenewingLease queued, TimeLimit time) {
-        if (lock.takesPermit()) {
-            return watchClaim(shared, queued, time);
-        }
         shared.watch(() -> holder(shared) == queued.id() || mayShare(shared) || queued.hasEnded(), time.left());
         if (holder(shared) == queued.id()) {
             return true;
@@ -181,38 +164,12 @@ public final class LockAcquisition implements AutoCloseable {
         return (mayShare(shared) || time.isExpired()) && !queued.hasEnded() && readTurn(queued, holder(shared));
     }
 
-    /** The stream shows only that the claim has left the queue, with or without its permit, or that a reader is first. */
-    private boolean watchClaim(SharedWait shared, RenewingLease queued, TimeLimit time) {
-        shared.watch(() -> hasLeftQueue(shared, queued) || mayShare(shared) || queued.hasEnded(), time.left());
-        long first = holder(shared);
-        boolean hasLeft = hasLeftQueue(shared, queued);
-        if (queued.hasEnded() || !(hasLeft || mayShare(shared) || time.isExpired())) {
-            return false;
-        }
-        var read = KeyCalls.get(lock.permitKey(queued.id()), waiter.linearizable());
-        boolean isGranted = waiter.get(calls.startInternal(read.onlyIn(queued.grantor())))
-                .filter(permit -> permit.lease() == queued.id())
-                .isPresent();
-        if (hasLeft && !isGranted) {
-            throw entryLost("its queue entry was lost");
-        }
-        confirmed();
-        blocker = Math.max(blocker, first);
-        return isGranted;
-    }
-
-    private static boolean hasLeftQueue(SharedWait shared, RenewingLease queued) {
-        Subscription.Sighting seen = shared.last();
-        long first = holder(shared); // Not older than that sighting.
-        return seen != null && seen.revision() >= queued.id() && (first == 0 || first > queued.id());
-    }
-
     private static long holder(SharedWait shared) {
         KeyValue holder = lastHolder(shared);
         return holder == null ? 0 : holder.lease();
     }
 
-    /** Returns null if the stream has shown nothing yet. A free lock is null or has the lease 0. */
+    /** Returns null if the stream has shown nothing yet, or a free lock. */
     private static @Nullable KeyValue lastHolder(SharedWait shared) {
         Subscription.Sighting seen = shared.last();
         return seen == null ? null : seen.entry();
@@ -220,7 +177,7 @@ public final class LockAcquisition implements AutoCloseable {
 
     private boolean mayShare(SharedWait shared) {
         KeyValue holder = lastHolder(shared);
-        return lock.passesSharers()
+        return lock.isShared()
                 && holder != null
                 && holder.lease() > blocker
                 && holder.valueText().equals(lock.value());
@@ -306,8 +263,7 @@ public final class LockAcquisition implements AutoCloseable {
         progress.queued();
         boolean isElection = waiter.kind() == Waiter.Kind.BACKGROUND;
         LeaseLoss.Kind kind = isElection ? LeaseLoss.Kind.LEADERSHIP : LeaseLoss.Kind.LOCK;
-        HeldLock held = new HeldLock(
-                lock.name(), lock.takesPermit() ? leases.asLease(queued) : leases.observed(kind, lock.name(), queued));
+        HeldLock held = new HeldLock(lock.name(), leases.observed(kind, lock.name(), queued));
         isHeld = true;
         return held;
     }
@@ -317,9 +273,6 @@ public final class LockAcquisition implements AutoCloseable {
         waiter.check();
         if (FailureCodes.isEntryLost(failure)) {
             leaveQueue();
-            if (lock.isClaim()) {
-                throw failure;
-            }
         } else if (waiter.isTransient(failure)) {
             progress.retrying(failure);
         } else {

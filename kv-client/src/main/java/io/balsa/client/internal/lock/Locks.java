@@ -100,7 +100,7 @@ public final class Locks {
     /** Creates the wait of a queue entry. A candidate waits for long, so a handoff would only cost it a connection. */
     SharedWait newWait(LockSpec lock, long entry, Waiter waiter) {
         Semaphore handoffs = waiter.kind() == Waiter.Kind.BACKGROUND ? null : lockHandoffs;
-        long fence = lock.passesSharers() ? 0 : entry;
+        long fence = lock.isShared() ? 0 : entry;
         return new SharedWait(
                 waiter, handoffs, () -> watches.ofLock(lock.name(), lock.watchedPrefix(), fence, waiter::wake));
     }

@@ -53,7 +53,7 @@ final class Share {
 
         Candidate(int partition) {
             GroupKeys keys = spec.keys();
-            LockSpec lock = new LockSpec(keys.lock(partition), spec.ttl(), worker, false, keys.lockPrefix(), null);
+            LockSpec lock = new LockSpec(keys.lock(partition), spec.ttl(), worker, false, keys.lockPrefix());
             campaign = new Campaign(parts, lock, null, held -> lead(partition, (HeldLock) held), context);
         }
 

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param lifetime the TTL or the lease that the operation names, or null
  * @param writeId supplies the write ID when the entry is encoded, or is null
  * @param timeout how long the caller waits
- * @param permits the limit of a lock request with a claim, or null
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record BatchEntry(
@@ -27,8 +26,7 @@ public record BatchEntry(
         @Nullable Fence fence,
         @Nullable IdempotencyKey idempotencyKey,
         @Nullable Supplier<WriteId> writeId,
-        Duration timeout,
-        @Nullable Integer permits) {
+        Duration timeout) {
     /**
      * The batch queues. Only operations of one queue share a batch, because a batch responds after its slowest operation,
      * and has one consistency level and one server.
@@ -119,17 +117,11 @@ public record BatchEntry(
                 null,
                 null,
                 null,
-                timeout,
-                null);
+                timeout);
     }
 
     BatchEntry with(Supplier<WriteId> id) {
-        return new BatchEntry(queue, op, key, value, condition, lifetime, fence, null, id, timeout, permits);
-    }
-
-    public BatchEntry withPermits(@Nullable Integer limit) {
-        return new BatchEntry(
-                queue, op, key, value, condition, lifetime, fence, idempotencyKey, writeId, timeout, limit);
+        return new BatchEntry(queue, op, key, value, condition, lifetime, fence, null, id, timeout);
     }
 
     public boolean isRepeatable() {
@@ -167,9 +159,6 @@ public record BatchEntry(
                     .text(value, Integer.MAX_VALUE);
         } else if (value != null) {
             json.value(value);
-        }
-        if (permits != null) {
-            json.raw(",\"permits\":" + permits);
         }
         json.raw(condition.json());
         if (lifetime != null) {

@@ -31,7 +31,6 @@ final class BinaryBatch {
     private static final byte NAME = 12;
     private static final byte TXN = 13;
     private static final byte QUEUE = 14;
-    private static final byte PERMITS = 15;
 
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Field(byte tag, byte[] content) {}
@@ -71,9 +70,6 @@ final class BinaryBatch {
         }
         if (op == BatchEntry.Op.LOCK) {
             fields.add(new Field(QUEUE, new byte[0]));
-        }
-        if (entry.permits() != null) {
-            fields.add(new Field(PERMITS, number(entry.permits())));
         }
         Lifetime lifetime = entry.lifetime();
         if (lifetime != null) {

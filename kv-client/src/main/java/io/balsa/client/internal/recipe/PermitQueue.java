@@ -10,32 +10,22 @@ import io.balsa.client.internal.assembly.ClientParts;
 import io.balsa.client.internal.call.FailureCodes;
 import io.balsa.client.internal.lease.RenewingLease;
 import io.balsa.client.internal.lease.Waiter;
-import io.balsa.client.internal.lock.HeldLock;
 import io.balsa.client.internal.lock.LockAcquisition;
 import io.balsa.client.internal.lock.LockSpec;
 import io.balsa.client.internal.lock.Locks;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The steps by which a semaphore or a read-write lock grants permits in order. A permit is a key with its own lease.
- * A caller queues for {@code lock} with a {@link #claim}, which the servers turn into a permit. Where they cannot, it makes a
- * {@link PermitAttempt}, and another at the head of the queue.
+ * A caller whose {@link PermitAttempt} fails queues for {@code lock}, and stays in that queue only until it has its permit.
  */
 record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
     private static final Duration POLL_MIN = Duration.ofMillis(250);
     private static final Duration POLL_MAX = Duration.ofSeconds(2);
-
-    /** The servers' limit. */
-    private static final int CLAIM_PERMITS_MAX = 1_000;
-
-    /** A server of release 0.10.0 has received the claim, or is still a member, or the store is full. */
-    private static final Set<String> CLAIM_REJECTED = Set.of("bad_request", "not_known_to_all", "space_quota");
 
     /** One pass through the queue. It returns null if a lease was lost. */
     interface Pass<T> {
@@ -60,34 +50,6 @@ record PermitQueue(ClientParts parts, LockSpec lock, Participants permits) {
                 waiter.checkMayRejoin();
             }
         }
-    }
-
-    /**
-     * Queues with a claim. Returns null if the caller must do without one: it has no time to wait, or the servers have
-     * rejected or dismissed the claim.
-     *
-     * @param await waits for the grant, and throws on timeout
-     */
-    <T> @Nullable T claim(Waiter waiter, LockSpec spec, int limit, Function<LockAcquisition, T> await) {
-        if (waiter.limit().isExpired()
-                || limit > CLAIM_PERMITS_MAX
-                || !parts.calls().cluster().features().startClaim()) {
-            return null;
-        }
-        try (LockAcquisition queued = join(waiter, spec.claiming(limit))) {
-            return await.apply(queued);
-        } catch (BalsaException failure) {
-            if (FailureCodes.isEntryLost(failure) || CLAIM_REJECTED.contains(failure.code())) {
-                return null;
-            }
-            throw failure;
-        }
-    }
-
-    /** Returns the permit of a granted claim. */
-    Permit permitOf(Held claim) {
-        RenewingLease lease = ((HeldLock) claim).lease();
-        return new HeldPermit(lock.permitKey(lease.id()), lease);
     }
 
     /** Waits for this client's earlier releases, which could make the permit or the lock seem taken. */

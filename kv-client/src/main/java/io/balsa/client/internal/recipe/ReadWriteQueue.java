@@ -59,11 +59,6 @@ public final class ReadWriteQueue {
 
     /** A writer that comes later reaches the head only after the permit exists, and so waits for it. */
     private @Nullable Permit queueToRead(Waiter waiter) {
-        Held granted = queue.claim(
-                waiter, queueLock.withValue(READER), LockSpec.UNLIMITED, queued -> awaitTurn(waiter, queued));
-        if (granted != null) {
-            return queue.permitOf(granted);
-        }
         PermitAttempt direct = PermitAttempt.shared(queue, null, READER);
         Permit permit = direct.run(waiter);
         if (permit != null) {
@@ -95,42 +90,20 @@ public final class ReadWriteQueue {
 
     private Held awaitTurn(Waiter waiter, LockSpec lock) {
         try (LockAcquisition queued = queue.join(waiter, lock.withValue(READER))) {
-            return awaitTurn(waiter, queued);
+            return queue.awaitHead(waiter, queued, head -> {
+                if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
+                    throw timedOut(waiter, "a writer holds it or is waiting for it");
+                }
+            });
         }
-    }
-
-    private Held awaitTurn(Waiter waiter, LockAcquisition queued) {
-        return queue.awaitHead(waiter, queued, head -> {
-            if (head.filter(holder -> !holder.value().equals(READER)).isPresent()) {
-                throw timedOut(waiter, "a writer holds it or is waiting for it");
-            }
-        });
     }
 
     private @Nullable Held queueToWrite(Waiter waiter) {
         queue.awaitOwnReleases(waiter);
-        LockSpec writer = queueLock.withValue(WRITER);
-        Held granted = queue.claim(waiter, writer, 0, queued -> awaitGrant(waiter, queued));
-        if (granted != null) {
-            return granted;
-        }
         Held first;
-        try (LockAcquisition queued = queue.join(waiter, writer)) {
+        try (LockAcquisition queued = queue.join(waiter, queueLock.withValue(WRITER))) {
             first = queued.acquire();
         }
-        return awaitReaders(waiter, first);
-    }
-
-    private @Nullable Held awaitGrant(Waiter waiter, LockAcquisition claim) {
-        Held first = claim.awaitTurn(waiter.limit());
-        if (first == null) {
-            throw timedOut(waiter, readers.areComplete(waiter) ? "readers hold it" : "another writer holds it");
-        }
-        return claim.isClaimGranted() ? first : awaitReaders(waiter, first);
-    }
-
-    /** Returns the head of the queue once no reader is left. Otherwise closes it. */
-    private @Nullable Held awaitReaders(Waiter waiter, Held first) {
         boolean isAcquired = false;
         try (PrefixWait changes = parts.locks().prefixWait(readers.prefix(), first, waiter, true)) {
             boolean hasWaited = false;

@@ -51,13 +51,7 @@ public final class SemaphoreQueue {
     }
 
     public Permit acquire(Duration wait) {
-        return queue.acquire(wait, this::claimOnce);
-    }
-
-    private @Nullable Permit claimOnce(Waiter waiter) {
-        Held granted =
-                queue.claim(waiter, queueLock, permits.count(), queued -> awaitTurn(waiter, queued, Duration.ZERO));
-        return granted != null ? queue.permitOf(granted) : queueOnce(waiter);
+        return queue.acquire(wait, this::queueOnce);
     }
 
     /** Does not queue, because an entry would make the attempts of all other callers fail while it exists. */
@@ -126,23 +120,18 @@ public final class SemaphoreQueue {
 
     private Held awaitHead(Waiter waiter) {
         try (LockAcquisition queued = queue.join(waiter, queueLock)) {
-            return awaitTurn(waiter, queued, CHECK_DELAY_MIN);
-        }
-    }
-
-    private Held awaitTurn(Waiter waiter, LockAcquisition queued, Duration delayMin) {
-        long nanos = Math.clamp(waiter.limit().left().toNanos(), delayMin.toNanos(), CHECK_DELAY.toNanos());
-        Held first = queued.awaitTurn(parts.leases().limit(Duration.ofNanos(nanos)));
-        if (first != null) {
-            return first;
-        }
-        queue.awaitOwnReleases(waiter);
-        var _ = permits.areComplete(waiter);
-        return queue.awaitHead(waiter, queued, _ -> {
-            if (permits.areComplete(waiter)) {
-                throw exhausted(waiter);
+            long nanos = Math.clamp(waiter.limit().left().toNanos(), CHECK_DELAY_MIN.toNanos(), CHECK_DELAY.toNanos());
+            Held first = queued.awaitTurn(parts.leases().limit(Duration.ofNanos(nanos)));
+            if (first != null) {
+                return first;
             }
-        });
+            var _ = permits.areComplete(waiter);
+            return queue.awaitHead(waiter, queued, _ -> {
+                if (permits.areComplete(waiter)) {
+                    throw exhausted(waiter);
+                }
+            });
+        }
     }
 
     private NotAppliedException exhausted(Waiter waiter) {

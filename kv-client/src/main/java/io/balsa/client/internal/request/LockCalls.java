@@ -44,14 +44,14 @@ public final class LockCalls {
     /**
      * The response to a lock request.
      *
-     * @param holds true if the lease holds the lock or the permit, or false if it is waiting in the queue
+     * @param holds true if the lease holds the lock, or false if it is waiting in the queue
      */
     public record LockResponse(String name, LeaseCalls.Granted lease, boolean holds) {
         static LockResponse read(HttpTransport.Reply reply) throws IOException {
             JsonFields fields = JsonFields.of(reply);
             boolean holds = reply.status() == 201;
             Duration ttl = fields.millis("ttlMillis");
-            long lease = fields.number(holds && !fields.has("key") ? "fence" : "lease");
+            long lease = fields.number(holds ? "fence" : "lease");
             return new LockResponse(fields.text("name", ""), new LeaseCalls.Granted(lease, ttl), holds);
         }
     }
@@ -60,7 +60,6 @@ public final class LockCalls {
      * Builds an idempotent lock request.
      *
      * @param queues whether to join the queue if the lock is held, instead of failing with {@code lock_held}
-     * @param permits the limit of a request with a claim, or null
      * @param options must contain an idempotency key
      * @param release revokes a lease that was granted under another name
      */
@@ -69,15 +68,13 @@ public final class LockCalls {
             Duration ttl,
             String value,
             boolean queues,
-            @Nullable Integer permits,
             CallOptions options,
             Consumer<LeaseCalls.Granted> release) {
         byte[] holder = Utf8.encode(value, "value");
         JsonBytes json = new JsonBytes(64 + value.length());
         json.raw("{\"ttl\":\"" + Lifetime.text(ttl) + "\",\"value\":");
         json.text(holder, Integer.MAX_VALUE);
-        byte[] body = json.raw(permits == null ? "}" : ",\"permits\":" + permits + "}")
-                .toBytes();
+        byte[] body = json.raw("}").toBytes();
         RequestTarget target = RequestTarget.lock(name).flag("queue", queues);
         Operation.Decoder<LockResponse> decoder = reply -> {
             LockResponse response = LockResponse.read(reply);
@@ -89,22 +86,9 @@ public final class LockCalls {
         };
         Key key = Key.of(name);
         BatchEntry.Op op = queues ? BatchEntry.Op.LOCK : BatchEntry.Op.TRY_LOCK;
-        return Requests.write(
-                        permits == null || permits == 0 ? "lock" : "permit",
-                        key,
-                        "POST",
-                        target,
-                        body,
-                        decoder,
-                        options)
+        return Requests.write("lock", key, "POST", target, body, decoder, options)
                 .batchedAs(options.batchEntry(
-                                BatchEntry.Queue.ACQUISITIONS,
-                                op,
-                                key.bytes(),
-                                holder,
-                                Precondition.NONE,
-                                Lifetime.ttl(ttl))
-                        .withPermits(permits));
+                        BatchEntry.Queue.ACQUISITIONS, op, key.bytes(), holder, Precondition.NONE, Lifetime.ttl(ttl)));
     }
 
     /**

@@ -81,7 +81,7 @@ public final class SharedWatches extends Supervisor.Task {
     }
 
     /**
-     * Follows a lock. The listener learns of the holder {@code fence} and of its departure, or of all holders if that is 0.
+     * Follows a lock. The listener learns only of the holder {@code fence}, or of all if that is 0.
      *
      * @param prefix null, or the prefix of an {@link #expectLocks} that covers the lock
      */

@@ -46,13 +46,9 @@ public final class Subscription implements AutoCloseable {
             seen = new Seen(cluster, new Sighting(revision, entry));
         }
 
-        /**
-         * Wakes the subscriptions to every change, and the one that waits for this fencing token. For a single lock, it also
-         * wakes those whose entries have left the queue, as a claim does.
-         */
+        /** Wakes the subscriptions to every change, and the one that waits for this fencing token. */
         void wake(long fence) {
-            long leftBelow = !selector.name().equals("lock") ? 0 : fence == 0 ? Long.MAX_VALUE : fence;
-            subscriptions.headMap(leftBelow).values().forEach(Subscription::wake);
+            subscriptions.headMap(0L).values().forEach(Subscription::wake);
             Optional.ofNullable(subscriptions.get(fence)).ifPresent(Subscription::wake);
         }
     }

@@ -25,9 +25,7 @@ public final class ServerFeatures {
         BATCHES(10),
         BINARY_BATCHES(60),
         /** Any proxy passes {@code POST /v1/txn}. */
-        TRANSACTIONS(60),
-        /** The servers grant permits to queue entries, which needs command version 12. */
-        CLAIMS(60);
+        TRANSACTIONS(60);
 
         private final long retryNanos;
 
@@ -47,7 +45,6 @@ public final class ServerFeatures {
     private final LongSupplier nanoTime;
     private final Map<Missing, Long> missingUntilNanos = new ConcurrentHashMap<>();
     private volatile Set<Endpoint> members = Set.of();
-    private volatile boolean hasAcceptedClaim;
 
     // Written under the lock.
     private volatile Sessions sessions = Sessions.UNKNOWN;
@@ -70,27 +67,6 @@ public final class ServerFeatures {
         long now = nanoTime.getAsLong();
         missingUntilNanos.values().removeIf(until -> now - until >= 0);
         missingUntilNanos.put(new Missing(endpoint, feature), now + feature.retryNanos);
-    }
-
-    /**
-     * Returns whether a claim may be sent. Until the cluster has accepted one, that is so once a minute, and the claim must
-     * not be batched: an older server would reject the other operations of its batch too.
-     */
-    public synchronized boolean startClaim() {
-        boolean mayTry = !hasAcceptedClaim && has(null, Feature.CLAIMS);
-        if (mayTry) {
-            markMissing(null, Feature.CLAIMS);
-        }
-        return hasAcceptedClaim || mayTry;
-    }
-
-    public boolean hasAcceptedClaim() {
-        return hasAcceptedClaim;
-    }
-
-    /** Records that all servers support claims. That is final, because a cluster's command version never decreases. */
-    public void recordAcceptedClaim() {
-        hasAcceptedClaim = true;
     }
 
     /** Records the report if it contains a status. */

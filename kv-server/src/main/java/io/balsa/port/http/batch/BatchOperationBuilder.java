@@ -58,7 +58,6 @@ final class BatchOperationBuilder {
     private @Nullable String fence;
     private long lease;
     private boolean queues;
-    private @Nullable Long permits;
     private boolean base64;
     private @Nullable Precondition ifMatch;
     private @Nullable Precondition ifNoneMatch;
@@ -75,7 +74,6 @@ final class BatchOperationBuilder {
         fence = null;
         lease = 0;
         queues = false;
-        permits = null;
         writeId = null;
         base64 = false;
         ifMatch = null;
@@ -104,10 +102,6 @@ final class BatchOperationBuilder {
             boolean isNumber = token == JsonToken.VALUE_NUMBER_INT;
             lease = isNumber ? json.getLongValue() : 0;
             return lease > 0 ? null : "must be a lease id";
-        }
-        if (member == Member.PERMITS) {
-            permits = token == JsonToken.VALUE_NUMBER_INT ? json.getLongValue() : null;
-            return permits == null ? "must be a number" : null;
         }
         if (member == Member.QUEUE) {
             queues = token == JsonToken.VALUE_TRUE;
@@ -148,10 +142,6 @@ final class BatchOperationBuilder {
             case QUEUE -> {
                 queues = true;
                 return content.hasRemaining() ? "must be empty" : null;
-            }
-            case PERMITS -> {
-                permits = content.remaining() == Long.BYTES ? content.getLong() : null;
-                return permits == null ? "must be a number (8 bytes)" : null;
             }
             case IF_MATCH -> {
                 ifMatch = condition(content);
@@ -287,7 +277,7 @@ final class BatchOperationBuilder {
         }
         long waitMillis = queues ? LeaseCommand.QUEUE_ONLY_WAIT_MILLIS : 0;
         return Acquisition.of(
-                arrival.mayBeDeserted(), name, Objects.requireNonNull(ttl), waitMillis, ByteBuffer.wrap(text), permits);
+                arrival.mayBeDeserted(), name, Objects.requireNonNull(ttl), waitMillis, ByteBuffer.wrap(text));
     }
 
     private Precondition createCondition() {

@@ -22,8 +22,7 @@ enum Member {
     PREFIX("prefix", 11),
     NAME("name", 12),
     TXN("txn", 13),
-    QUEUE("queue", 14),
-    PERMITS("permits", 15);
+    QUEUE("queue", 14);
 
     private static final Map<String, Member> BY_NAME = index(member -> member.text);
     private static final Map<Integer, Member> BY_TAG = index(member -> member.tag);

@@ -8,7 +8,6 @@ import static io.balsa.port.http.batch.Member.IF_NONE_MATCH;
 import static io.balsa.port.http.batch.Member.KEY;
 import static io.balsa.port.http.batch.Member.LEASE;
 import static io.balsa.port.http.batch.Member.NAME;
-import static io.balsa.port.http.batch.Member.PERMITS;
 import static io.balsa.port.http.batch.Member.PREFIX;
 import static io.balsa.port.http.batch.Member.QUEUE;
 import static io.balsa.port.http.batch.Member.TTL;
@@ -35,7 +34,7 @@ enum Op {
     GRANT(List.of(TTL), IDEMPOTENCY_KEY),
     KEEPALIVE(List.of(LEASE)),
     REVOKE(List.of(LEASE), IDEMPOTENCY_KEY),
-    LOCK(List.of(NAME, TTL), VALUE, QUEUE, PERMITS, IDEMPOTENCY_KEY),
+    LOCK(List.of(NAME, TTL), VALUE, QUEUE, IDEMPOTENCY_KEY),
     UNLOCK(List.of(FENCE), IDEMPOTENCY_KEY);
 
     static final String NAMES =

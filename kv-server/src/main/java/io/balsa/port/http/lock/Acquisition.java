@@ -10,37 +10,19 @@ import io.balsa.port.http.support.LeaseParameters;
 import io.balsa.port.http.support.RoutePermission;
 import io.balsa.port.http.support.Write;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /** The acquisition of a lock. Its result is a fencing token, or a queue entry if the lock is held and it may wait. */
 public record Acquisition(LeaseCommand.Acquire command) implements Write {
-    /**
-     * Throws {@link Refused} if an argument is invalid, or if the client seems to have left.
-     *
-     * @param permits the limit of a claim, or null for an ordinary request
-     */
-    public static Acquisition of(
-            boolean mayBeDeserted, Key name, String ttl, long waitMillis, ByteBuffer value, @Nullable Long permits) {
+    /** Throws {@link Refused} if an argument is invalid, or if the client seems to have left. */
+    public static Acquisition of(boolean mayBeDeserted, Key name, String ttl, long waitMillis, ByteBuffer value) {
         long ttlMillis = LeaseParameters.ttlMillis(ttl);
-        int limit = permits == null ? 0 : limit(permits, waitMillis);
         if (value.remaining() > LeaseCommand.HOLDER_BYTES_MAX) {
             throw new Refused(Problem.tooLarge("the lock value", LeaseCommand.HOLDER_BYTES_MAX, value.remaining()));
         }
         if (mayBeDeserted) { // The lock would be held for nobody until it expires.
             throw new Refused(Problem.badRequest("a lock request must keep its connection open in both directions"));
         }
-        return new Acquisition(new LeaseCommand.Acquire(name, ttlMillis, waitMillis, value.asReadOnlyBuffer(), limit));
-    }
-
-    private static int limit(long permits, long waitMillis) {
-        if (permits < LeaseCommand.PERMITS_UNLIMITED || permits > LeaseCommand.PERMITS_MAX) {
-            throw new Refused(
-                    Problem.badRequest("'permits' must be 0 to " + LeaseCommand.PERMITS_MAX + ", or -1 for no limit"));
-        }
-        if (waitMillis != LeaseCommand.QUEUE_ONLY_WAIT_MILLIS) {
-            throw new Refused(Problem.badRequest("'permits' requires 'queue'"));
-        }
-        return permits == 0 ? LeaseCommand.PERMITS_NONE : (int) permits;
+        return new Acquisition(new LeaseCommand.Acquire(name, ttlMillis, waitMillis, value.asReadOnlyBuffer()));
     }
 
     @Override
@@ -51,10 +33,10 @@ public record Acquisition(LeaseCommand.Acquire command) implements Write {
     @Override
     public void fields(JsonBuffer json, Outcome outcome) {
         json.textField("name", command.name().toBytes());
-        long lease = outcome instanceof Outcome.Waiting waiting ? waiting.lease() : ((Outcome.Granted) outcome).lease();
-        json.field(outcome instanceof Outcome.Waiting || command.takesPermit() ? "lease" : "fence", lease);
-        if (command.takesPermit()) {
-            json.textField("key", LeaseCommand.permitKey(command.name(), lease).toBytes());
+        if (outcome instanceof Outcome.Waiting waiting) {
+            json.field("lease", waiting.lease());
+        } else {
+            json.field("fence", ((Outcome.Granted) outcome).lease());
         }
         json.field("ttlMillis", command.ttlMillis());
     }

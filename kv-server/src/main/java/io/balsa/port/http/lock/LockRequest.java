@@ -38,16 +38,12 @@ final class LockRequest extends SingleWrite {
     /** Parses {@code body} and requests the lock. Throws {@link Refused} if the request is invalid. */
     static void start(NodeGateway gateway, Exchange exchange, Key name, ByteBuffer body) {
         JsonBody members = JsonBody.read(
-                body, "a JSON object such as {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value", "permits");
+                body, "a JSON object such as {\"ttl\":\"15s\",\"value\":\"10.0.0.7:80\"}", "ttl", "value");
         String ttl = members.requiredText("ttl");
         byte[] value = Objects.requireNonNullElse(members.text("value"), "").getBytes(StandardCharsets.UTF_8);
         long waitMillis = waitMillis(exchange.parameters());
-        Long permits = members.number("permits");
-        if (permits != null && !exchange.parameters().flag(QUEUE)) { // A wait of 1 ms would pass for it.
-            waitMillis = 0;
-        }
         Acquisition acquisition =
-                Acquisition.of(exchange.mayBeDeserted(), name, ttl, waitMillis, ByteBuffer.wrap(value), permits);
+                Acquisition.of(exchange.mayBeDeserted(), name, ttl, waitMillis, ByteBuffer.wrap(value));
         gateway.write(acquisition.command(), new LockRequest(gateway, exchange, acquisition));
     }
 

@@ -50,11 +50,6 @@ class BatchedWritesContractTest {
                         "/v1/locks/a?queue",
                         "{'ttl':'99s'}",
                         "{'op':'lock','name':'a','ttl':'99s','queue':true}"),
-                new Forms(
-                        "POST",
-                        "/v1/locks/s?queue",
-                        "{'ttl':'99s','permits':2}",
-                        "{'op':'lock','name':'s','ttl':'99s','queue':true,'permits':2}"),
                 new Forms("POST", "/v1/leases", "{'ttl':'99s'}", "{'op':'grant','ttl':'99s'}"),
                 new Forms("POST", "/v1/leases", "{'ttl':'0s'}", "{'op':'grant','ttl':'0s'}"),
                 new Forms("POST", "/v1/kv/q/?lease=3", "x", "{'op':'append','prefix':'q/','value':'x','lease':3}"),
@@ -77,7 +72,7 @@ class BatchedWritesContractTest {
                         .isEqualTo(((ObjectNode) expected.json()).put("status", expected.status()));
             }
         }
-        assertThat(statuses).containsExactly(201, 409, 202, 201, 201, 400, 201, 201, 404, 200, 400, 200, 404, 409, 200);
+        assertThat(statuses).containsExactly(201, 409, 202, 201, 400, 201, 201, 404, 200, 400, 200, 404, 409, 200);
     }
 
     @ParameterizedTest

@@ -159,32 +159,6 @@ class LockContractTest {
         release("queue", fence(acquire("queue?queue")));
     }
 
-    @Test
-    void aClaimWaitsUntilAReleaseGivesItThePermit() {
-        byte[] claim = utf8("{\"ttl\":\"60s\",\"permits\":1}");
-        Response first = server.send("POST", "/v1/locks/pool?queue", claim);
-        Response second = server.send("POST", "/v1/locks/pool?queue", claim);
-        assertThat(first.status()).isEqualTo(201);
-        assertThat(second.status()).isEqualTo(202);
-        String wait = "/v1/locks/pool?place=" + second.json().path("lease");
-        String permit = "/v1/kv/" + second.json().path("key").asString();
-        assertThat(server.get(wait).code()).isEqualTo("lock_held");
-        assertThat(server.get(permit).status()).isEqualTo(404);
-
-        server.delete("/v1/leases/" + first.json().path("lease"));
-
-        assertThat(server.get(wait).status()).isEqualTo(200);
-        assertThat(server.get(permit).status()).isEqualTo(200);
-        server.delete("/v1/leases/" + second.json().path("lease"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"'', 1", "?wait=1ms, 1", "?queue, -2", "?queue, 1001", "?queue, true"})
-    void invalidClaimsAreRejected(String query, String permits) {
-        byte[] claim = utf8("{\"ttl\":\"60s\",\"permits\":" + permits + "}");
-        assertThat(server.send("POST", "/v1/locks/no" + query, claim).status()).isEqualTo(400);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"?wait=1s", "?place=x", "?place=7&consistency=stale"})
     void invalidWaitParametersAreRejected(String query) {
