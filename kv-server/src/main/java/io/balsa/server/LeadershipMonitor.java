@@ -13,7 +13,6 @@ import io.balsa.server.config.ServerConfig;
 import io.balsa.storage.LmdbJournal;
 import io.balsa.storage.Store;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** Records leader changes and their causes in the election journal, the metrics and the log. */
 final class LeadershipMonitor implements AutoCloseable {
@@ -46,8 +45,8 @@ final class LeadershipMonitor implements AutoCloseable {
     }
 
     /** Starts detecting process pauses. */
-    void start(BooleanSupplier isIdle) {
-        pauseDetector.start(isIdle);
+    void start() {
+        pauseDetector.start();
     }
 
     SpeedMeter speed() {

@@ -381,7 +381,7 @@ public final class Server implements AutoCloseable {
 
     private void open() throws IOException, InterruptedException {
         PlatformWarnings.log();
-        leadership.start(raftThread::isSleeping);
+        leadership.start();
         store.space().snapshotSpace().expect(vitals::leaderSnapshotBytes);
         closeStack
                 .closeLater(spaceMonitor)

@@ -60,7 +60,6 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
     private volatile NodeStatus status;
 
     private volatile boolean halted;
-    private volatile boolean isSleeping;
 
     // The following fields are used only by the Raft thread.
     private Ticker ticker;
@@ -162,7 +161,6 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
             becomeIdle();
             return;
         }
-        isSleeping = false;
         RaftLoop.Turn turn = loop.beginTurn(inputs);
         if (!turn.ready().transitions().isEmpty()) {
             // A deposed leader must not keep claiming to lead while it waits for the disk.
@@ -203,14 +201,8 @@ public final class RaftThread implements Node, Snapshots.Outcomes {
         int idleTicks = loop.idleTicks();
         ticker.sleep(idleTicks);
         scheduleTick();
-        isSleeping = idleTicks > 0;
         // During a sleep, no tick would pick up a queued acknowledgement, and check-quorum would count it too late.
         inbox.turnFinished(idleTicks > 0 ? Inbox.NONE : loop.settledIndex());
-    }
-
-    /** Returns whether the loop is idle, and sleeps through ticks. Thread-safe. */
-    public boolean isSleeping() {
-        return isSleeping;
     }
 
     /** Runs a step of the loop and reports any failure, because the executor would only log it. */
