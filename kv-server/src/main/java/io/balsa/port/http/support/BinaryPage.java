@@ -23,7 +23,7 @@ public final class BinaryPage {
 
     private BinaryPage() {}
 
-    /** @param cursor empty for the last page */
+    /** Encodes a page. The cursor is empty for the last one. */
     public static ByteBuffer encode(QueryResult.Page page, String cursor) {
         int size = MAGIC.length + Long.BYTES + 2 * Integer.BYTES + cursor.length();
         for (KeyValue item : page.items()) {
