@@ -1014,7 +1014,7 @@ public final class BalsaClient implements AutoCloseable {
      */
     public Stream<KeyValue> scan(ListQuery query, CallOption... options) {
         ReadSeries pages = new ReadSeries(calls);
-        return KeyCalls.allPages(query, next -> pages.await(KeyCalls.page(next, resolve(options))));
+        return KeyCalls.allPages(query, resolve(options), next -> pages.await(KeyCalls.page(next, resolve(options))));
     }
 
     /**

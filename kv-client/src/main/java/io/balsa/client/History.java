@@ -5,6 +5,7 @@ import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.ReadSeries;
 import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.request.HistoryCalls;
+import io.balsa.client.internal.request.PageSize;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @see Watched#withPrevious
  */
 public final class History {
-    private static final int PAGE_SIZE = 100;
-
     private final Calls calls;
 
     History(Calls calls) {
@@ -98,8 +97,9 @@ public final class History {
      */
     public Stream<KeyVersion> versions(Key key, CallOption... options) {
         ReadSeries pages = new ReadSeries(calls);
-        Function<@Nullable String, VersionPage> fetch =
-                cursor -> pages.await(HistoryCalls.versions(key, PAGE_SIZE, cursor, resolve(options)));
+        PageSize pageSize = new PageSize(resolve(options));
+        Function<@Nullable String, VersionPage> fetch = cursor ->
+                pageSize.read(size -> pages.await(HistoryCalls.versions(key, size, cursor, resolve(options))));
         return Stream.iterate(
                         fetch.apply(null),
                         page -> page != null,

@@ -90,7 +90,7 @@ public record ListQuery(
     }
 
     /**
-     * Sets the page size. A server may return fewer entries. The default is 100, which {@link BalsaClient#list} raises to
+     * Sets the page size. A server may return fewer entries. The default is 100, which the methods that return a stream raise to
      * 1,000 on a fast connection.
      *
      * @param size the maximum number of entries per page

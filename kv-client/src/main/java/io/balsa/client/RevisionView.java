@@ -123,7 +123,7 @@ public final class RevisionView {
      * @throws NotAppliedException if the request fails
      */
     public Stream<KeyValue> list(ListQuery query, CallOption... options) {
-        return KeyCalls.allPages(query, next -> listPage(next, options));
+        return KeyCalls.allPages(query, resolve(options), next -> listPage(next, options));
     }
 
     /**

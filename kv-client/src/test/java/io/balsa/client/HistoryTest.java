@@ -68,13 +68,13 @@ final class HistoryTest {
                 request.target().contains("cursor")
                         ? "{\"items\":[{" + fields("a", "x", 40) + "}],\"more\":false}"
                         : "{\"items\":[],\"more\":true,\"cursor\":\"c\",\"count\":1}"));
-        assertThat(view.list(ListQuery.prefix("a"))).containsExactly(KeyValue.of("a", "x", 40));
+        assertThat(view.list(ListQuery.prefix("a").withPageSize(50))).containsExactly(KeyValue.of("a", "x", 40));
         assertThat(view.count(ListQuery.prefix("a")).keys()).isEqualTo(1);
         assertThat(requests())
                 .containsExactly(
                         "GET /v1/history",
-                        "GET /v1/kv?prefix=a&revision=70&limit=100",
-                        "GET /v1/kv?prefix=a&revision=70&limit=100&cursor=c",
+                        "GET /v1/kv?prefix=a&revision=70&limit=50",
+                        "GET /v1/kv?prefix=a&revision=70&limit=50&cursor=c",
                         "GET /v1/kv?prefix=a&revision=70&count");
     }
 
@@ -106,10 +106,12 @@ final class HistoryTest {
                         ? "{\"items\":[{\"type\":\"put\",\"revision\":40," + fields("a", "x", 40) + "}],\"oldest\":45}"
                         : "{\"items\":[{\"type\":\"delete\",\"revision\":58,\"key\":\"a\",\"expired\":true}],"
                                 + "\"more\":true,\"cursor\":\"c\",\"oldest\":45}"));
-        assertThat(client.history().versions("a"))
+        assertThat(client.history().versions("a", CallOption.deadline(Duration.ofMinutes(1))))
                 .containsExactly(new KeyVersion(58, null, true), new KeyVersion(40, KeyValue.of("a", "x", 40), false));
         assertThat(requests())
-                .containsExactly("GET /v1/versions?key=a&limit=100", "GET /v1/versions?key=a&limit=100&cursor=c");
+                .containsExactly(
+                        "GET /v1/versions?key=a&limit=100&timeout=60000ms",
+                        "GET /v1/versions?key=a&limit=1000&cursor=c&timeout=60000ms");
     }
 
     @Test

@@ -30,12 +30,6 @@ public final class ConsistentListing {
     /** Each of three servers behind a load balancer can fail one attempt before it enlarges its buffer. */
     static final int ATTEMPTS_MAX = 4;
 
-    private static final int PAGE_SIZE_DEFAULT = ListQuery.all().pageSize();
-    private static final int PAGE_SIZE_MAX = 1_000;
-
-    /** Pages grow tenfold only if one takes less than this fraction of the deadline, so that slow links keep working. */
-    private static final int DEADLINE_DIVISOR = 20;
-
     /** The approximate heap of an entry, without its key and value. */
     private static final int ENTRY_BYTES = 160;
 
@@ -51,6 +45,8 @@ public final class ConsistentListing {
 
     private final ReadSeries reads;
     private final ExceptionFactory exceptions;
+    private final ListQuery query;
+    private final PageSize pageSize;
     private final CallOptions options;
     /** A stale read could return an older state than the pages before it. */
     private final CallOptions linearizable;
@@ -59,7 +55,6 @@ public final class ConsistentListing {
     private final boolean areEntriesInMemory;
     private final long bytesMax;
 
-    private ListQuery query;
     private long bytes;
     private long newestEntry;
 
@@ -72,6 +67,7 @@ public final class ConsistentListing {
         this.reads = new ReadSeries(calls);
         this.exceptions = calls.exceptions();
         this.query = Objects.requireNonNull(query, "query is null");
+        this.pageSize = new PageSize(query.pageSize(), options);
         this.options = options;
         this.linearizable = options.withConsistency(Consistency.LINEARIZABLE);
         this.entries = buffer == null ? new ArrayList<>() : buffer;
@@ -89,7 +85,7 @@ public final class ConsistentListing {
             KeyCalls.Counted counted =
                     attempt > 1 && query.cursor() == null ? reads.await(KeyCalls.counted(query, linearizable)) : null;
             clear();
-            Pass pages = pass(this::page, this::keep);
+            Pass pages = pass(attempt == 1 ? this::quickPage : this::page, this::keep);
             if (pages.isOneRevision()) {
                 return new Listing(pages.newest(), entries.stream());
             }
@@ -159,7 +155,7 @@ public final class ConsistentListing {
     private Pass readChanges(long since, ListingChanges changes) {
         return pass(
                 cursor -> reads.await(
-                        KeyCalls.changes(query.withPageSize(PAGE_SIZE_MAX).from(cursor), since, linearizable)),
+                        KeyCalls.changes(query.withPageSize(PageSize.MAX).from(cursor), since, linearizable)),
                 page -> {
                     page.items().forEach(item -> charge(bytes(item) - bytes(changes.put(item))));
                     page.deleted().forEach(key -> charge(-bytes(changes.delete(key))));
@@ -180,14 +176,23 @@ public final class ConsistentListing {
         return new Pass(oldest, newest);
     }
 
+    /**
+     * Only the first page needs a quorum. A later one either has its revision, or the linearizable passes of changes correct it.
+     * A server that is far behind can fail those, so the next attempt does without this.
+     */
+    private KeyPage quickPage(@Nullable String cursor) {
+        boolean mayBeStale =
+                options.consistency() == Consistency.LINEARIZABLE && !Objects.equals(cursor, query.cursor());
+        return page(cursor, mayBeStale ? options.withConsistency(Consistency.STALE) : options);
+    }
+
     private KeyPage page(@Nullable String cursor) {
-        long start = System.nanoTime();
-        KeyPage page = reads.await(KeyCalls.keyPage(query.from(cursor), options));
-        boolean isQuick = System.nanoTime() - start < options.deadline().toNanos() / DEADLINE_DIVISOR;
-        if (isQuick && query.pageSize() == PAGE_SIZE_DEFAULT) {
-            query = query.withPageSize(PAGE_SIZE_MAX);
-        }
-        return page;
+        return page(cursor, options);
+    }
+
+    private KeyPage page(@Nullable String cursor, CallOptions read) {
+        return pageSize.read(
+                size -> reads.await(KeyCalls.keyPage(query.withPageSize(size).from(cursor), read)));
     }
 
     private void keep(KeyPage page) {

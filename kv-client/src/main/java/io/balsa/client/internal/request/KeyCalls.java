@@ -164,11 +164,14 @@ public final class KeyCalls {
     }
 
     /** Fetches the first page immediately, and the others on demand. */
-    public static Stream<KeyValue> allPages(ListQuery query, Function<ListQuery, Page> fetch) {
+    public static Stream<KeyValue> allPages(ListQuery query, CallOptions options, Function<ListQuery, Page> fetch) {
+        PageSize pageSize =
+                new PageSize(Objects.requireNonNull(query, "query is null").pageSize(), options);
+        Function<ListQuery, Page> read = next -> pageSize.read(size -> fetch.apply(next.withPageSize(size)));
         return Stream.iterate(
-                        fetch.apply(query),
+                        read.apply(query),
                         page -> page != null,
-                        page -> page.more() ? fetch.apply(query.from(page.cursor())) : null)
+                        page -> page.more() ? read.apply(query.from(page.cursor())) : null)
                 .flatMap(page -> page.items().stream());
     }
 

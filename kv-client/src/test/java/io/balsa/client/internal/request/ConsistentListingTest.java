@@ -46,7 +46,40 @@ final class ConsistentListingTest {
         respond(page(7, "c", "a1"), page(7, "", "b2"));
 
         assertThat(list(ListQuery.all())).isEqualTo("7: a1 b2");
+        assertThat(requests()).containsExactly("limit=100", "limit=1000&cursor=c&consistency=stale");
+    }
+
+    @Test
+    void pageOfAServerThatIsBehindIsCorrectedByALinearizablePass() {
+        respond(page(7, "d", "b7"), page(3, "", "d1", "e1"), page(7, "", "b7", "-d", "f6"));
+
+        assertThat(list(ListQuery.all().withPageSize(2).from("a"))).isEqualTo("7: b7 e1 f6");
+        assertThat(requests())
+                .containsExactly(
+                        "limit=2&cursor=a", "limit=2&cursor=d&consistency=stale", "limit=1000&cursor=a&since=3");
+    }
+
+    @Test
+    void secondAttemptReadsNoStalePage() {
+        respond(page(7, "c", "a7"), page(3, "", "d1"), COMPACTED, count(2, 7), page(7, "c", "a7"), page(7, "", "f6"));
+
+        assertThat(list(ListQuery.all())).isEqualTo("7: a7 f6");
+        assertThat(requests()).endsWith("count", "limit=1000", "limit=1000&cursor=c");
+    }
+
+    @Test
+    void pagesOfLazyListingsGrowToo() {
+        respond(page(7, "c", "a1"), page(7, "", "b2"));
+        assertThat(client.scan(ListQuery.all())).hasSize(2);
         assertThat(requests()).containsExactly("limit=100", "limit=1000&cursor=c");
+
+        respond(page(7, "c", "a1"), page(7, "", "b2"));
+        assertThat(client.at(7).list(ListQuery.all())).hasSize(2);
+        assertThat(requests()).endsWith("revision=7&limit=100", "revision=7&limit=1000&cursor=c");
+
+        respond(page(7, "c", "a1"), page(7, "", "b2"));
+        assertThat(client.scan(ListQuery.all().withPageSize(7))).hasSize(2);
+        assertThat(requests()).endsWith("limit=7", "limit=7&cursor=c");
     }
 
     @Test
