@@ -90,8 +90,8 @@ public record ListQuery(
     }
 
     /**
-     * Sets the page size. A server may return fewer entries. The default is 100, which the methods that return a stream raise to
-     * 1,000 on a fast connection.
+     * Sets the page size. A server may return fewer entries. The default is 100. On a fast connection, the methods that
+     * return a stream raise that size, but no other, to 1,000.
      *
      * @param size the maximum number of entries per page
      * @return the modified copy

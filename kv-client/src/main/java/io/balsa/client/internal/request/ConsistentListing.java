@@ -2,11 +2,13 @@ package io.balsa.client.internal.request;
 
 import io.balsa.client.CompactedException;
 import io.balsa.client.Consistency;
+import io.balsa.client.ForbiddenException;
 import io.balsa.client.KeyCount;
 import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.Listing;
 import io.balsa.client.NotAppliedException;
+import io.balsa.client.UnauthenticatedException;
 import io.balsa.client.internal.call.CallOptions;
 import io.balsa.client.internal.call.Calls;
 import io.balsa.client.internal.call.ExceptionFactory;
@@ -55,6 +57,7 @@ public final class ConsistentListing {
     private final boolean areEntriesInMemory;
     private final long bytesMax;
 
+    private boolean mayReadStale;
     private long bytes;
     private long newestEntry;
 
@@ -69,6 +72,7 @@ public final class ConsistentListing {
         this.query = Objects.requireNonNull(query, "query is null");
         this.pageSize = new PageSize(query.pageSize(), options);
         this.options = options;
+        this.mayReadStale = options.consistency() == Consistency.LINEARIZABLE;
         this.linearizable = options.withConsistency(Consistency.LINEARIZABLE);
         this.entries = buffer == null ? new ArrayList<>() : buffer;
         this.areEntriesInMemory = buffer == null;
@@ -181,9 +185,14 @@ public final class ConsistentListing {
      * A server that is far behind can fail those, so the next attempt does without this.
      */
     private KeyPage quickPage(@Nullable String cursor) {
-        boolean mayBeStale =
-                options.consistency() == Consistency.LINEARIZABLE && !Objects.equals(cursor, query.cursor());
-        return page(cursor, mayBeStale ? options.withConsistency(Consistency.STALE) : options);
+        if (mayReadStale && !Objects.equals(cursor, query.cursor())) {
+            try {
+                return page(cursor, options.withConsistency(Consistency.STALE));
+            } catch (UnauthenticatedException | ForbiddenException _) {
+                mayReadStale = false; // The server may not know a new token or permission yet.
+            }
+        }
+        return page(cursor);
     }
 
     private KeyPage page(@Nullable String cursor) {

@@ -1,6 +1,7 @@
 package io.balsa.client.internal.request;
 
 import io.balsa.client.ListQuery;
+import io.balsa.client.NotAppliedException;
 import io.balsa.client.internal.call.CallOptions;
 import java.util.function.IntFunction;
 
@@ -15,6 +16,7 @@ public final class PageSize {
 
     private final long quickNanos;
     private int size;
+    private boolean mayGrow;
 
     /** Starts with the default size. */
     public PageSize(CallOptions options) {
@@ -23,16 +25,26 @@ public final class PageSize {
 
     PageSize(int first, CallOptions options) {
         this.size = first;
+        this.mayGrow = first == DEFAULT;
         this.quickNanos = options.deadline().toNanos() / DEADLINE_DIVISOR;
     }
 
-    /** Reads the next page with a function that receives its size. */
+    /** Reads the next page with a function that receives its size. A grown page that times out is read at the default size. */
     public <P> P read(IntFunction<P> fetch) {
         long start = System.nanoTime();
-        P page = fetch.apply(size);
-        if (size == DEFAULT && System.nanoTime() - start < quickNanos) {
-            size = MAX;
+        try {
+            P page = fetch.apply(size);
+            if (mayGrow && System.nanoTime() - start < quickNanos) {
+                size = MAX;
+            }
+            return page;
+        } catch (NotAppliedException failure) {
+            if (!mayGrow || size == DEFAULT || !failure.code().equals("deadline")) {
+                throw failure;
+            }
+            mayGrow = false; // The values have become larger, or the link slower.
+            size = DEFAULT;
+            return fetch.apply(size);
         }
-        return page;
     }
 }

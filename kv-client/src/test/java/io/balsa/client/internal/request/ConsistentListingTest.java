@@ -60,6 +60,19 @@ final class ConsistentListingTest {
     }
 
     @Test
+    void stalePageThatIsDeniedIsReadWithAQuorumLikeAllLaterOnes() {
+        for (Response denial : List.of(
+                Response.problem(401, "unauthenticated", "not_applied", false),
+                Response.problem(403, "forbidden", "not_applied", false))) {
+            respond(page(7, "c", "a1"), denial, page(7, "d", "c2"), page(7, "", "d3"));
+
+            assertThat(list(ListQuery.all())).isEqualTo("7: a1 c2 d3");
+            assertThat(requests())
+                    .endsWith("limit=1000&cursor=c&consistency=stale", "limit=1000&cursor=c", "limit=1000&cursor=d");
+        }
+    }
+
+    @Test
     void secondAttemptReadsNoStalePage() {
         respond(page(7, "c", "a7"), page(3, "", "d1"), COMPACTED, count(2, 7), page(7, "c", "a7"), page(7, "", "f6"));
 
