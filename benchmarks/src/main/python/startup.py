@@ -99,7 +99,7 @@ def run(launchers: list[str], rounds: int, work: str) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="benchmarks/startup", description=__doc__)
+    parser = argparse.ArgumentParser(prog="benchmarks/run startup", description=__doc__)
     parser.add_argument("new", help="a launcher, such as deploy/local/balsa, whose class archives exist")
     parser.add_argument("old", help="the launcher to compare it with")
     parser.add_argument("--rounds", type=int, default=15, choices=range(1, 1001), metavar="N")

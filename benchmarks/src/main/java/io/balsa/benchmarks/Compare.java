@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
 
 /** The command line of the whole-system comparison. */
 @Command(
-        name = "benchmarks/compare",
+        name = "benchmarks/run compare",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
@@ -242,7 +242,7 @@ public final class Compare implements Comparison {
 
     /** Runs the comparison and returns its exit code. */
     static int execute(PrintStream console, String... arguments) {
-        String command = Report.command("benchmarks/compare", List.of(arguments));
+        String command = Report.command("benchmarks/run compare", List.of(arguments));
         return new CommandLine(new Compare(command, console))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .execute(arguments);
@@ -250,7 +250,7 @@ public final class Compare implements Comparison {
 
     /** Returns a comparison that has yet to run. */
     static Compare of(PrintStream console, List<String> arguments) {
-        Compare compare = new Compare("benchmarks/compare " + String.join(" ", arguments), console);
+        Compare compare = new Compare("benchmarks/run compare " + String.join(" ", arguments), console);
         new CommandLine(compare).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments.toArray(String[]::new));
         return compare;
     }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 
 /** Runs the comparison of each {@link Section}, and writes them as one report. */
 @Command(
-        name = "benchmarks/main-report",
+        name = "benchmarks/run main-report",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,
@@ -97,7 +97,7 @@ public final class MainReport implements Callable<Integer> {
         StringBuilder text = new StringBuilder("""
                 # Balsa compared with etcd and ZooKeeper
 
-                `benchmarks/main-report` wrote this page in one run. Three servers and the load generator share
+                `benchmarks/run main-report` wrote this page in one run. Three servers and the load generator share
                 [one machine](#machine-and-versions). Its speed varies from minute to minute, so compare figures only within a table.
                 Figures are medians, with the range in parentheses. Memory and disk writes are totals of the three servers. See also the
                 [column definitions](README.md#columns) and the [other reports](README.md#results).

@@ -73,8 +73,8 @@ enum Section {
 
     /** The programs that measure a section. */
     enum Tool {
-        COMPARE("benchmarks/compare", "--balsa-jar"),
-        OPERATIONS("benchmarks/operations", "--jar");
+        COMPARE("benchmarks/run compare", "--balsa-jar"),
+        OPERATIONS("benchmarks/run operations", "--jar");
 
         final String program;
         final String jarOption;

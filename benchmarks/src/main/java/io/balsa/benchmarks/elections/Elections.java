@@ -19,7 +19,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** The command line of the comparison of leader election algorithms. */
 @Command(
-        name = "benchmarks/elections",
+        name = "benchmarks/run elections",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
@@ -29,10 +29,10 @@ import picocli.CommandLine.TypeConversionException;
         footer = {
             "",
             "Examples:",
-            "  benchmarks/elections --algorithm raft,bully --scenario partition,pause",
-            "  benchmarks/elections --scenario crash --nodes 3,5,9,25 --seeds 200",
-            "  benchmarks/elections --algorithm bully --scenario partition --seed 7",
-            "  benchmarks/elections --algorithm bully --scenario pause --seed 7 --svg out.svg"
+            "  benchmarks/run elections --algorithm raft,bully --scenario partition,pause",
+            "  benchmarks/run elections --scenario crash --nodes 3,5,9,25 --seeds 200",
+            "  benchmarks/run elections --algorithm bully --scenario partition --seed 7",
+            "  benchmarks/run elections --algorithm bully --scenario pause --seed 7 --svg out.svg"
         })
 public final class Elections implements Callable<Integer> {
     private static final int NODES_MIN = 3;
@@ -119,7 +119,7 @@ public final class Elections implements Callable<Integer> {
     }
 
     private static int printError(CommandLine command, Exception why, int exitCode) {
-        command.getErr().println("benchmarks/elections: " + why.getMessage() + "\nSee --help.");
+        command.getErr().println("benchmarks/run elections: " + why.getMessage() + "\nSee --help.");
         return exitCode;
     }
 
@@ -167,7 +167,7 @@ public final class Elections implements Callable<Integer> {
             out.println(algorithm.description() + ": " + scenario.description());
             out.print(recording);
         } else {
-            String command = "benchmarks/elections --algorithm " + algorithm + " --scenario " + scenario + " --seed "
+            String command = "benchmarks/run elections --algorithm " + algorithm + " --scenario " + scenario + " --seed "
                     + number + (size == 5 ? "" : " --nodes " + size);
             String title = algorithm.description() + ": " + scenario.description();
             Files.writeString(svg, new Picture(title, command, size, recording).svg());

@@ -1,6 +1,6 @@
 /**
  * Compares leader election algorithms in a simulation. This is the code behind {@code docs/internals/election-algorithms.md} and
- * {@code benchmarks/elections}.
+ * {@code benchmarks/run elections}.
  *
  * <h2>The simulation</h2>
  *

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 
 /** The command line of the fleet benchmark. */
 @Command(
-        name = "benchmarks/fleet",
+        name = "benchmarks/run fleet",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,

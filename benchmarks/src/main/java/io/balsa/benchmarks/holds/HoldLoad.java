@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 
 /** The command line of the measurement of many holds. */
 @Command(
-        name = "benchmarks/holds",
+        name = "benchmarks/run holds",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,

@@ -27,7 +27,7 @@ public final class Regress {
 
     public static void main(String... arguments) {
         if (arguments.length != 2) {
-            System.err.println("usage: benchmarks/regress OLD.json NEW.json");
+            System.err.println("usage: benchmarks/run regress OLD.json NEW.json");
             System.exit(UNREADABLE);
         }
         try {

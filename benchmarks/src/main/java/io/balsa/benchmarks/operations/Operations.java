@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
                 "Measures locks, transactions and other operations on local three-node clusters. Exits with 1 if a"
                         + " system is missing, a call fails, or a result is wrong.")
 public final class Operations implements Comparison {
-    static final String PROGRAM = "benchmarks/operations";
+    static final String PROGRAM = "benchmarks/run operations";
 
     private static final long ETCD_QUOTA_BYTES = 8_000_000_000L;
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 
 /** The command line of the measurement of the partition recipe. */
 @Command(
-        name = "benchmarks/partitions",
+        name = "benchmarks/run partitions",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,

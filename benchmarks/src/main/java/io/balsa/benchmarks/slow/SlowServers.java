@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 
 /** The command line of the measurement of slow and hung servers. */
 @Command(
-        name = "benchmarks/slow-servers",
+        name = "benchmarks/run slow-servers",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         showDefaultValues = true,

@@ -66,7 +66,7 @@ class ElectionsTest {
     void invalidArgumentsExitWithTwoAndAOneLineError(String arguments, String complaint) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString())
-                .startsWith("benchmarks/elections: ")
+                .startsWith("benchmarks/run elections: ")
                 .contains(complaint)
                 .endsWith("See --help.\n");
         assertThat(out.toString()).isEmpty();

@@ -100,10 +100,10 @@ final class ReportTest {
         results.add(run("balsa", 1, 256, 20_000));
         results.add(new Outage("balsa", "default", "kill", 1, 80, 120, 9_000, 2));
         results.note("SKIPPED: etcd");
-        new Report(results, "benchmarks/compare --x", List.of("CPU: fast"), List.of("balsa 1")).write(directory);
+        new Report(results, "benchmarks/run compare --x", List.of("CPU: fast"), List.of("balsa 1")).write(directory);
         String markdown = Files.readString(directory.resolve("RESULTS.md"));
         assertThat(markdown)
-                .contains("benchmarks/compare --x", "- CPU: fast", "- balsa 1", "- SKIPPED: etcd", "results/puts.svg");
+                .contains("benchmarks/run compare --x", "- CPU: fast", "- balsa 1", "- SKIPPED: etcd", "results/puts.svg");
         assertThat(Files.readString(directory.resolve("results/puts.svg")))
                 .startsWith("<svg")
                 .endsWith("</svg>\n");

@@ -1,5 +1,0 @@
-/** Measures lease renewals, lost locks and leadership handovers in Balsa, etcd and ZooKeeper. */
-@NullMarked
-package io.balsa.benchmarks.lock;
-
-import org.jspecify.annotations.NullMarked;
