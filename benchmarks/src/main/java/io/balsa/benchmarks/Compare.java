@@ -1,6 +1,7 @@
 package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.FailOvers.Fault;
+import io.balsa.benchmarks.client.JarClient;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.BalsaServers.Feature;
 import io.balsa.benchmarks.cluster.EtcdServers;
@@ -9,8 +10,6 @@ import io.balsa.benchmarks.cluster.Shell;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
 import io.balsa.benchmarks.driver.DriverKind;
-import io.balsa.benchmarks.driver.JarClient;
-import io.balsa.benchmarks.driver.JarClient.Setting;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Comparison;
 import io.balsa.benchmarks.report.Machine;
@@ -50,12 +49,11 @@ public final class Compare implements Comparison {
             split = ",",
             defaultValue = "balsa,etcd,zookeeper",
             description = "Systems to measure. balsa, etcd, zookeeper: Java clients; balsa-wrk, etcd-wrk: puts over"
-                    + " plain HTTP/1.1; balsa-other, balsa-other-wrk: see --other-balsa-jar;"
+                    + " plain HTTP/1.1; balsa-other-wrk, balsa-other: see --other-balsa-jar;"
+                    + " balsa-release: like balsa-other, with that jar's client;"
                     + " FILE.jar: that jar's servers and client; balsa-history: with history on;"
-                    + " balsa-release: like balsa-other, with that jar's client; balsa-plain: without write sessions;"
-                    + " balsa-unbatched: without batching;"
                     + " etcd-light, balsa-etcd-light, balsa-other-etcd-light: a light gRPC client, which also runs"
-                    + " the kubernetes workloads;"
+                    + " the workload kubernetes;"
                     + " zookeeper-delay-N: with a flushDelay of N ms;"
                     + " balsa-follower: writes forwarded by one follower.")
     private List<String> systemNames = List.of();
@@ -63,7 +61,7 @@ public final class Compare implements Comparison {
     @Option(
             names = "--workloads",
             split = ",",
-            defaultValue = "put,get,stale-get,mix,cas,txn,range,put-1k,put-16k",
+            defaultValue = "put,get,mix,put-16k",
             description = "Workloads to run.")
     private List<String> workloadNames = List.of();
 
@@ -107,14 +105,10 @@ public final class Compare implements Comparison {
     @Option(
             names = "--light-seconds",
             defaultValue = "80",
-            description = "Duration of the light load in the workloads lifecycle and lifecycle-kubernetes.")
+            description = "Duration of the light load in the workload lifecycle.")
     private int lightSeconds;
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "5",
-            description =
-                    "Number of rounds. Use 0 to run only --fail-over, --growth, --beside-writes or --round-trip-ms.")
+    @Option(names = "--rounds", defaultValue = "5", description = "Number of rounds. Use 0 to run only --fail-over.")
     private int rounds;
 
     @Option(
@@ -126,11 +120,6 @@ public final class Compare implements Comparison {
     @Option(names = "--fail-over", defaultValue = "0", description = "Number of failovers to measure for each fault.")
     private int failOvers;
 
-    @Option(
-            names = "--failed-calls",
-            description = "With --fail-over, also count the calls that fail for a second client without retries.")
-    private boolean countsFailedCalls;
-
     @Option(names = "--faults", split = ",", defaultValue = "KILL,STOP", description = "${COMPLETION-CANDIDATES}")
     private List<Fault> faults = List.of();
 
@@ -138,28 +127,10 @@ public final class Compare implements Comparison {
     private List<Tuning> tunings = List.of();
 
     @Option(
-            names = "--growth",
-            split = ",",
-            description = "Key counts, in ascending order, at which to measure a growing cluster.")
-    private List<Long> growth = new ArrayList<>();
-
-    @Option(
-            names = "--round-trip-ms",
-            defaultValue = "0",
-            description =
-                    "Count the round trips per put, get and lock, with this simulated round-trip time between the servers.")
-    private int roundTripMillis;
-
-    @Option(
             names = "--flush-delay-ms",
             defaultValue = "0",
             description = "Simulate a slower disk, by adding this time to every flush of every server.")
     private int flushDelayMillis;
-
-    @Option(
-            names = "--beside-writes",
-            description = "Time gets and puts while other clients write. Requires --flush-delay-ms.")
-    private boolean besideWrites;
 
     @Option(
             names = "--watchers",
@@ -295,9 +266,9 @@ public final class Compare implements Comparison {
         Report report = new Report(results, command, Machine.describe(work), versions(systems));
         Rounds loads = new Rounds(settings, results, console);
         for (String workload : workloadNames) {
-            if (Lifecycles.BURSTS.containsKey(workload)) {
+            if (workload.equals(Lifecycles.NAME)) {
                 new Lifecycles(settings, Duration.ofSeconds(lightSeconds), results, console)
-                        .run(workload, () -> report.write(out));
+                        .run(() -> report.write(out));
             } else if (workload.equals(WATCH)) {
                 guarded(WATCH, () -> new WatchLatencies(settings, results, console).run(watchers));
             }
@@ -307,20 +278,11 @@ public final class Compare implements Comparison {
         } else if (!settings.workloads().isEmpty()) {
             loads.run(() -> report.write(out));
         }
-        for (MeasuredSystem system : settings.systems()) {
-            timeCalls(system, settings);
-            report.write(out);
-        }
-        FailOvers failoverRuns = new FailOvers(settings, results, console, countsFailedCalls);
-        Growth growing = new Growth(settings, loads, console);
+        FailOvers failoverRuns = new FailOvers(settings, results, console);
         for (MeasuredSystem system : systems) {
             if (!system.usesWrk()) {
                 guarded(system.name() + ", fail-over", () -> breakLeaders(system, failoverRuns));
                 report.write(out);
-                if (!growth.isEmpty()) {
-                    guarded(system.name() + ", growth", () -> growing.run(system, growth));
-                    report.write(out);
-                }
             }
         }
         report.write(out);
@@ -341,23 +303,7 @@ public final class Compare implements Comparison {
         if (flushDelayMillis < 0) {
             return "--flush-delay-ms must not be negative.";
         }
-        if (flushDelayMillis == 0) {
-            return besideWrites ? "--beside-writes requires --flush-delay-ms." : null;
-        }
-        return SlowDisk.unavailable().orElse(null);
-    }
-
-    private void timeCalls(MeasuredSystem system, Settings settings) throws InterruptedException {
-        if (roundTripMillis > 0) {
-            console.println("round trips: " + system.name());
-            RoundTrips roundTrips = new RoundTrips(settings, Duration.ofMillis(roundTripMillis), results);
-            guarded(system.name() + ", round trips", () -> roundTrips.run(system));
-        }
-        if (besideWrites) {
-            console.println("beside writes: " + system.name());
-            BesideWrites calls = new BesideWrites(settings, Duration.ofMillis(flushDelayMillis), results);
-            guarded(system.name() + ", beside writes", () -> calls.run(system));
-        }
+        return flushDelayMillis == 0 ? null : SlowDisk.unavailable().orElse(null);
     }
 
     private void breakLeaders(MeasuredSystem system, FailOvers failoverRuns) throws IOException, InterruptedException {
@@ -391,7 +337,7 @@ public final class Compare implements Comparison {
         return new Settings(
                 systems,
                 workloadNames.stream()
-                        .filter(name -> !Lifecycles.BURSTS.containsKey(name) && !name.equals(WATCH))
+                        .filter(name -> !name.equals(Lifecycles.NAME) && !name.equals(WATCH))
                         .map(Workload::named)
                         .toList(),
                 clients,
@@ -441,12 +387,12 @@ public final class Compare implements Comparison {
         if (name.matches(ZooKeeperServers.WITH_FLUSH_DELAY + "[1-9]\\d{0,3}")) {
             int delay = Integer.parseInt(name.substring(ZooKeeperServers.WITH_FLUSH_DELAY.length()));
             return new MeasuredSystem(
-                    name, new ZooKeeperServers(zooKeeperJars, java, zooKeeperHeap, delay), DriverKind.ZOOKEEPER_ASYNC);
+                    name, new ZooKeeperServers(zooKeeperJars, java, zooKeeperHeap, delay), DriverKind.ZOOKEEPER);
         }
         if (name.endsWith(".jar")) {
             Path jar = Path.of(name);
             String label = "balsa-" + String.valueOf(jar.getFileName()).replaceFirst("\\.jar$", "");
-            return new MeasuredSystem(label, otherBalsa(label, jar), new JarClient(jar, Setting.DEFAULTS));
+            return new MeasuredSystem(label, otherBalsa(label, jar), new JarClient(jar));
         }
         ServerKind balsa = balsa("balsa", balsaJar, balsaJavaOptions);
         ServerKind etcd = new EtcdServers(etcdQuotaBytes);
@@ -465,13 +411,7 @@ public final class Compare implements Comparison {
                 new MeasuredSystem(name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.LIGHT_GRPC_ON_BALSA);
             case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT);
             case "balsa-release" ->
-                new MeasuredSystem(name, otherBalsa(name), new JarClient(otherBalsaJar, Setting.DEFAULTS));
-            case "balsa-plain", "balsa-unbatched" ->
-                new MeasuredSystem(
-                        name,
-                        balsa(name, balsaJar, balsaJavaOptions),
-                        new JarClient(
-                                balsaJar, name.equals("balsa-plain") ? Setting.NO_SESSIONS : Setting.NO_BATCHING));
+                new MeasuredSystem(name, otherBalsa(name), new JarClient(otherBalsaJar));
             case "balsa-follower" ->
                 new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER);
             case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, true, null);
@@ -479,7 +419,7 @@ public final class Compare implements Comparison {
             case "etcd" -> new MeasuredSystem(name, etcd, DriverKind.JETCD);
             case "etcd-light" -> new MeasuredSystem(name, etcd, DriverKind.LIGHT_GRPC);
             case "etcd-wrk" -> new MeasuredSystem(name, etcd, DriverKind.JETCD, true, null);
-            case "zookeeper" -> new MeasuredSystem(name, zooKeeper, DriverKind.ZOOKEEPER_ASYNC);
+            case "zookeeper" -> new MeasuredSystem(name, zooKeeper, DriverKind.ZOOKEEPER);
             default -> throw new IllegalArgumentException("unknown system " + name + "; see --help");
         };
     }

@@ -2,8 +2,8 @@ package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Tuning;
-import io.balsa.benchmarks.driver.DriverKind.Route;
 import io.balsa.benchmarks.driver.Reader;
+import io.balsa.benchmarks.driver.Route;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.DriverLoad;
 import io.balsa.benchmarks.load.Load;
@@ -38,8 +38,8 @@ final class FailOvers {
     private static final int CLIENTS = 12;
     private static final long PAUSE_MILLIS = 5;
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
-    private static final int SESSION_TIMEOUT_MILLIS = 4_000;
-    private static final int SESSION_TIMEOUT_TIGHT_MILLIS = 500;
+    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration SESSION_TIMEOUT_TIGHT = Duration.ofMillis(500);
     private static final long STEADY_MILLIS = 1_500;
     private static final long WATCH_MILLIS = 3_000;
     private static final long HEALED_MILLIS = 1_000;
@@ -49,10 +49,8 @@ final class FailOvers {
     private final Settings settings;
     private final Results results;
     private final PrintStream out;
-    private final boolean countsFailedCalls;
 
-    FailOvers(Settings settings, Results results, PrintStream out, boolean countsFailedCalls) {
-        this.countsFailedCalls = countsFailedCalls;
+    FailOvers(Settings settings, Results results, PrintStream out) {
         this.settings = settings;
         this.results = results;
         this.out = out;
@@ -67,16 +65,14 @@ final class FailOvers {
             return;
         }
         out.printf(Locale.ROOT, "fail-over: %s, timeouts %s, %s%n", system.name(), setting, faultName);
-        int sessionMillis = tuning == Tuning.TIGHT ? SESSION_TIMEOUT_TIGHT_MILLIS : SESSION_TIMEOUT_MILLIS;
+        Duration session = tuning == Tuning.TIGHT ? SESSION_TIMEOUT_TIGHT : SESSION_TIMEOUT;
         try (Cluster cluster = Cluster.start(system.servers(), MEMBERS, tuning, settings.work())) {
             awaitServing(cluster);
-            Route route = Route.throughFailures(cluster.addresses(), sessionMillis, (int) ATTEMPT_TIMEOUT.toMillis());
+            Route route = Route.throughFailures(cluster.addresses(), session, ATTEMPT_TIMEOUT);
             Values values =
                     new Values(Math.max(settings.valueBytes(), roundName(times).length()));
-            Driver driver = new ThrottledDriver(system.open(route, CLIENTS, values), PAUSE_MILLIS);
-            try (Ledger ledger = new Ledger(driver, CLIENTS);
-                    PlainCallers plain =
-                            countsFailedCalls ? new PlainCallers(system, cluster, settings, CLIENTS) : null) {
+            Driver driver = new ThrottledDriver(system.open(route, values), PAUSE_MILLIS);
+            try (Ledger ledger = new Ledger(driver, CLIENTS)) {
                 for (int attempt = 1; attempt <= times && !settings.outOfTime(); attempt++) {
                     values.beginWith(roundName(attempt));
                     ledger.clear();
@@ -104,9 +100,6 @@ final class FailOvers {
                             gap.slowestClientMillis(),
                             lost,
                             acknowledged.size());
-                }
-                if (plain != null) {
-                    results.note(system.name() + ", timeouts " + setting + ", " + faultName + ": " + plain.finish());
                 }
             }
         }

@@ -6,7 +6,6 @@ import io.balsa.benchmarks.load.Kind;
 import io.balsa.cli.load.Completion;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Queue;
@@ -28,7 +27,6 @@ final class Ledger implements Driver {
 
     private final Driver driver;
     private final Page[] pages;
-    private final long firstKey;
 
     /** The puts of one client. Its n-th put writes its n-th key. */
     private static final class Page {
@@ -48,22 +46,12 @@ final class Ledger implements Driver {
             count = 0;
         }
 
-        synchronized int unacknowledged() {
-            return count - acknowledged.cardinality();
-        }
-
         synchronized int[] all() {
             return acknowledged.stream().toArray();
         }
     }
 
     Ledger(Driver driver, int clients) {
-        this(driver, 0, clients);
-    }
-
-    /** Creates a ledger that leaves the keys of {@code otherClients} clients to another one. */
-    Ledger(Driver driver, int otherClients, int clients) {
-        this.firstKey = otherClients * KEYS_PER_CLIENT;
         this.driver = driver;
         this.pages = new Page[clients];
         for (int client = 0; client < clients; client++) {
@@ -78,17 +66,12 @@ final class Ledger implements Driver {
         }
     }
 
-    /** Returns the number of puts that have failed or are still in flight. */
-    int unacknowledged() {
-        return Arrays.stream(pages).mapToInt(Page::unacknowledged).sum();
-    }
-
     /** Returns the keys of all acknowledged puts. */
     List<Long> acknowledged() {
         List<Long> keys = new ArrayList<>();
         for (int client = 0; client < pages.length; client++) {
             for (int number : pages[client].all()) {
-                keys.add(firstKey + client * KEYS_PER_CLIENT + number);
+                keys.add(client * KEYS_PER_CLIENT + number);
             }
         }
         return keys;
@@ -104,7 +87,7 @@ final class Ledger implements Driver {
     public void start(int client, Kind kind, long key, Completion completion) {
         Page page = pages[client];
         int number = page.next();
-        driver.start(client, kind, firstKey + client * KEYS_PER_CLIENT + number, new Completion() {
+        driver.start(client, kind, client * KEYS_PER_CLIENT + number, new Completion() {
             /** Records the acknowledgement even if the client has timed out, since the write must still survive. */
             @Override
             public void done() {

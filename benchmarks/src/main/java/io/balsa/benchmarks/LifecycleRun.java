@@ -1,8 +1,10 @@
 package io.balsa.benchmarks;
 
+import io.balsa.benchmarks.client.Store;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Usage;
-import io.balsa.benchmarks.driver.DriverKind;
+import io.balsa.benchmarks.driver.Route;
+import io.balsa.benchmarks.light.Application;
 import io.balsa.benchmarks.light.LightLoad;
 import io.balsa.benchmarks.light.Sample;
 import io.balsa.benchmarks.load.Acks;
@@ -17,7 +19,6 @@ import io.balsa.benchmarks.load.Window;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Lifecycle;
 import io.balsa.benchmarks.report.Spread;
-import io.balsa.benchmarks.store.StoreClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,6 @@ import java.util.stream.IntStream;
 /** Takes one new cluster through a light load, a burst, the loss of its leader, and the same burst on the successor. */
 final class LifecycleRun {
     private static final int LIGHT_CLIENTS = 3;
-    private static final Duration LOCK_TTL = Duration.ofSeconds(15);
     private static final long LOCK_PAUSE_MILLIS = 100;
     private static final Duration READY_MAX = Duration.ofMinutes(1);
 
@@ -43,12 +43,12 @@ final class LifecycleRun {
     private final Cluster cluster;
     private final Load load;
 
-    LifecycleRun(Settings settings, MeasuredSystem system, Cluster cluster, Workload burst) {
+    LifecycleRun(Settings settings, MeasuredSystem system, Cluster cluster) {
         this.settings = settings;
         this.system = system;
         this.cluster = cluster;
         this.load = new Load(
-                burst,
+                Workload.named("mix"),
                 settings.mostClients(),
                 Math.min(KEYS_MAX, settings.keys()),
                 Duration.ZERO,
@@ -57,37 +57,32 @@ final class LifecycleRun {
     }
 
     /** Runs each kind of call often enough for this JVM to compile it. The cluster cannot be measured afterwards. */
-    void warmUpGenerator(StoreClient.Factory lightClients) throws Exception {
+    void warmUpGenerator() throws Exception {
         prepare();
-        try (StoreClient client = lightClients.create(cluster.addresses(), "warm-up", LOCK_TTL)) {
-            client.start();
+        try (Application client = startApplication("warm-up")) {
             long begin = System.nanoTime();
             while (System.nanoTime() - begin < settings.warmUp().toNanos()) {
-                StoreClient.await(client.put());
-                StoreClient.await(client.get());
-                client.lock().close();
+                Store.await(client.put());
+                Store.await(client.get());
+                client.lockBriefly();
             }
         }
         var _ = burst();
     }
 
-    Lifecycle run(String name, int round, StoreClient.Factory lightClients, Duration lightDuration) throws Exception {
+    Lifecycle run(int round, Duration lightDuration) throws Exception {
         prepare();
-        Lifecycle.Light light = light(lightClients, (int) lightDuration.toSeconds());
+        Lifecycle.Light light = light((int) lightDuration.toSeconds());
         Lifecycle.Burst first = burst();
         cluster.kill(cluster.awaitLeader());
         awaitServing(cluster.awaitLeader());
-        return new Lifecycle(system.name(), name, round, cluster.coldStart().toNanos() / 1e9, light, first, burst());
+        return new Lifecycle(system.name(), Lifecycles.NAME, round, cluster.coldStart().toNanos() / 1e9, light, first, burst());
     }
 
     private void prepare() throws IOException, InterruptedException {
         cluster.awaitAllServing();
         try (Driver driver = openDriver()) {
-            if (!load.workload().kinds().stream().allMatch(driver::supports)) {
-                throw new IOException(
-                        "it does not support the workload " + load.workload().name());
-            }
-            Preload.run(driver, Kind.PUT, load.clients(), 0, load.keys(), READY_MAX.toSeconds());
+            Preload.run(driver, Kind.PUT, load.clients(), load.keys(), READY_MAX.toSeconds());
         }
     }
 
@@ -101,25 +96,28 @@ final class LifecycleRun {
         }
     }
 
-    private Lifecycle.Light light(StoreClient.Factory factory, int seconds) throws Exception {
-        List<StoreClient> clients = new ArrayList<>();
+    private Lifecycle.Light light(int seconds) throws Exception {
+        List<Application> clients = new ArrayList<>();
         try {
             for (int i = 0; i < LIGHT_CLIENTS; i++) {
-                clients.add(factory.create(cluster.addresses(), "client-" + i, LOCK_TTL));
-                clients.get(i).start();
+                clients.add(startApplication("client-" + i));
             }
             return measure(clients, seconds);
         } finally {
-            clients.forEach(StoreClient::close);
+            clients.forEach(Application::close);
         }
     }
 
-    private static Lifecycle.Light measure(List<StoreClient> clients, int seconds) throws Exception {
+    private Application startApplication(String name) throws Exception {
+        return Application.start(system.driver().target(cluster.addresses(), Store.TTL), name);
+    }
+
+    private static Lifecycle.Light measure(List<Application> clients, int seconds) throws Exception {
         try (LightLoad light = new LightLoad(clients)) {
             NavigableMap<Double, Double> locks = new TreeMap<>();
             do {
                 double begin = light.seconds();
-                clients.get(locks.size() % clients.size()).lock().close();
+                clients.get(locks.size() % clients.size()).lockBriefly();
                 locks.put(begin, (light.seconds() - begin) * 1e3);
                 Thread.sleep(LOCK_PAUSE_MILLIS);
             } while (light.seconds() < seconds);
@@ -158,7 +156,6 @@ final class LifecycleRun {
     private Lifecycle.Burst burst() throws IOException, InterruptedException {
         AtomicLongArray completed = new AtomicLongArray((int) load.measured().toSeconds());
         try (Driver driver = openDriver()) {
-            driver.prepare(load);
             Usage before = cluster.usage();
             double compilerBefore = cluster.compilerSeconds();
             long begin = System.nanoTime();
@@ -181,8 +178,7 @@ final class LifecycleRun {
 
     private Driver openDriver() throws IOException, InterruptedException {
         return system.open(
-                DriverKind.Route.toLeader(cluster.addresses(), cluster.awaitLeader()),
-                load.clients(),
-                new Values(load.workload().valueBytesOr(settings.valueBytes())));
+                Route.toLeader(cluster.addresses(), cluster.awaitLeader()),
+new Values(settings.valueBytes()));
     }
 }

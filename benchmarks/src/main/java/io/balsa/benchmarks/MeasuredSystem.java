@@ -1,9 +1,10 @@
 package io.balsa.benchmarks;
 
+import io.balsa.benchmarks.client.JarClient;
 import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.driver.DriverKind;
-import io.balsa.benchmarks.driver.JarClient;
+import io.balsa.benchmarks.driver.Route;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Values;
 import java.io.IOException;
@@ -31,8 +32,8 @@ record MeasuredSystem(
         this(name, servers, DriverKind.BALSA_CLIENT, false, client);
     }
 
-    Driver open(DriverKind.Route route, int clients, Values values) throws IOException, InterruptedException {
-        return jarClient == null ? driver.open(route, clients, values) : jarClient.open(route, values);
+    Driver open(Route route, Values values) throws IOException, InterruptedException {
+        return jarClient == null ? driver.open(route, values) : driver.open(route, values, jarClient);
     }
 
     MeasuredSystem withFlushDelay(Duration delay) {

@@ -1,6 +1,6 @@
 package io.balsa.benchmarks;
 
-import io.balsa.benchmarks.driver.DriverKind.Route;
+import io.balsa.benchmarks.driver.Route;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Load;
 import io.balsa.benchmarks.load.ThreadedDriver;
@@ -35,7 +35,7 @@ final class OpenDriver implements AutoCloseable {
         Use next = new Use(route, workload, clients, valueBytes);
         if (driver == null || !next.equals(use)) {
             close();
-            Driver opened = system.open(route, clients, new Values(valueBytes));
+            Driver opened = system.open(route, new Values(valueBytes));
             driver = workload.usesThreads() ? new ThreadedDriver(opened, clients) : opened;
             if (!workload.kinds().stream().allMatch(opened::supports)) {
                 close();

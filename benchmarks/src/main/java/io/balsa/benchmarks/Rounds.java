@@ -2,7 +2,7 @@ package io.balsa.benchmarks;
 
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Tuning;
-import io.balsa.benchmarks.driver.DriverKind.Route;
+import io.balsa.benchmarks.driver.Route;
 import io.balsa.benchmarks.load.Acks;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.DriverLoad;
@@ -107,7 +107,7 @@ final class Rounds {
                     for (int i = 0; i < started.size(); i++) {
                         Started next = started.get((i + round - 1) % started.size());
                         Duration settle = settled.contains(next) ? Duration.ZERO : settings.settle();
-                        if (one(next.driver, next.cluster, round, workload, clients, settings.keys(), 0, settle)) {
+                        if (one(next.driver, next.cluster, round, workload, clients, 0, settle)) {
                             settled.add(next);
                         }
                     }
@@ -134,7 +134,7 @@ final class Rounds {
     private Cluster start(MeasuredSystem system, int nodes) throws IOException, InterruptedException {
         Cluster cluster = Cluster.start(system.servers(), nodes, Tuning.DEFAULT, settings.work());
         try {
-            preload(system, cluster, 0, settings.keys());
+            preload(system, cluster);
             return cluster;
         } catch (IOException | RuntimeException | InterruptedException e) {
             cluster.close();
@@ -151,23 +151,22 @@ final class Rounds {
             Duration settle = settings.settle();
             for (Workload workload : settings.workloads()) {
                 for (int clients : settings.clientsFor(workload)) {
-                    boolean ran = one(system, cluster, round, workload, clients, settings.keys(), 0, settle);
+                    boolean ran = one(system, cluster, round, workload, clients, 0, settle);
                     settle = ran ? Duration.ZERO : settle;
                 }
                 for (double rate : settings.rates()) {
-                    int clients = workload.clientsOf(settings.mostClients());
-                    boolean ran = one(system, cluster, round, workload, clients, settings.keys(), rate, settle);
+                    int clients = settings.mostClients();
+                    boolean ran = one(system, cluster, round, workload, clients, rate, settle);
                     settle = ran ? Duration.ZERO : settle;
                 }
             }
         }
     }
 
-    /** Writes the keys from {@code from} up to, but excluding, {@code end}. */
-    void preload(MeasuredSystem system, Cluster cluster, long from, long end) throws IOException, InterruptedException {
+    private void preload(MeasuredSystem system, Cluster cluster) throws IOException, InterruptedException {
         Route route = Route.toLeader(cluster.addresses(), cluster.awaitLeader());
-        try (Driver driver = system.open(route, PRELOAD_CLIENTS, new Values(settings.valueBytes()))) {
-            Preload.run(driver, Kind.PUT, PRELOAD_CLIENTS, from, end, PRELOAD_SECONDS_MAX);
+        try (Driver driver = system.open(route, new Values(settings.valueBytes()))) {
+            Preload.run(driver, Kind.PUT, PRELOAD_CLIENTS, settings.keys(), PRELOAD_SECONDS_MAX);
         }
     }
 
@@ -177,18 +176,17 @@ final class Rounds {
      * @param settle additional warm-up time
      * @return false if the run was skipped because it is unsupported or the time limit has passed
      */
-    boolean one(
+    private boolean one(
             MeasuredSystem system,
             Cluster cluster,
             int round,
             Workload workload,
             int clients,
-            long keys,
             double rate,
             Duration settle)
             throws IOException, InterruptedException {
         try (OpenDriver driver = new OpenDriver(system)) {
-            return one(driver, cluster, round, workload, clients, keys, rate, settle);
+            return one(driver, cluster, round, workload, clients, rate, settle);
         }
     }
 
@@ -198,7 +196,6 @@ final class Rounds {
             int round,
             Workload workload,
             int clients,
-            long keys,
             double rate,
             Duration settle)
             throws IOException, InterruptedException {
@@ -208,7 +205,7 @@ final class Rounds {
         MeasuredSystem system = open.system;
         Duration warmUp = settings.warmUp().plus(settle);
         Load load = new Load(
-                workload, clients, workload.keysOf(keys), warmUp, settings.measured(), Settings.OPERATION_TIMEOUT);
+                workload, clients, workload.keysOf(settings.keys()), warmUp, settings.measured(), Settings.OPERATION_TIMEOUT);
         int valueBytes = workload.valueBytesOr(settings.valueBytes());
         Probe probe = new Probe(cluster);
         LoadResult result;
@@ -224,9 +221,7 @@ final class Rounds {
                     cluster.directory());
             result = wrk.run(probe);
         } else {
-            Route route = workload.servedByAny()
-                    ? Route.toAll(cluster.addresses())
-                    : Route.toLeader(cluster.addresses(), cluster.awaitLeader());
+            Route route = Route.toLeader(cluster.addresses(), cluster.awaitLeader());
             Driver driver = open.get(route, load, valueBytes);
             if (driver == null) {
                 results.note(system.name() + " does not support the workload " + workload.name());
@@ -240,7 +235,7 @@ final class Rounds {
                 workload.name(),
                 clients,
                 cluster.addresses().size(),
-                workload.keysOf(keys),
+                workload.keysOf(settings.keys()),
                 valueBytes,
                 rate,
                 result,

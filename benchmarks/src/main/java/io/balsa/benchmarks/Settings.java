@@ -42,10 +42,7 @@ record Settings(
         if (ratesOnly) {
             return List.of();
         }
-        List<Integer> counts = workload.name().equals("put") || workload.usesThreads() || everyCount
-                ? clients
-                : List.of(mostClients());
-        return counts.stream().map(workload::clientsOf).distinct().toList();
+        return workload.name().equals("put") || workload.usesThreads() || everyCount ? clients : List.of(mostClients());
     }
 
     boolean outOfTime() {

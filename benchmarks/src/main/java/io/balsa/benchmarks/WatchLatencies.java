@@ -1,7 +1,7 @@
 package io.balsa.benchmarks;
 
+import io.balsa.benchmarks.client.Store.Recipe;
 import io.balsa.benchmarks.cluster.Address;
-import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.ServerMetrics;
 import io.balsa.benchmarks.cluster.SlowDiskServers;
@@ -10,12 +10,7 @@ import io.balsa.benchmarks.report.Markdown;
 import io.balsa.benchmarks.report.Results;
 import io.balsa.benchmarks.report.Spread;
 import io.balsa.benchmarks.report.WatchLatency;
-import io.balsa.benchmarks.store.BalsaStoreClient;
-import io.balsa.benchmarks.store.EtcdStoreClient;
-import io.balsa.benchmarks.store.PinnedClient;
-import io.balsa.benchmarks.store.ZooKeeperStoreClient;
 import io.balsa.benchmarks.watch.WatchTrial;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +49,8 @@ final class WatchLatencies {
                 measure("Put to event at the leader, " + who, trial -> trial.events(true, watchers));
                 measure("Put to event at a follower, " + who, trial -> trial.events(false, watchers));
             }
-            measure("Lock handoff", trial -> trial.handoffs(PinnedClient.Resource.LOCK));
-            measure("Semaphore handoff", trial -> trial.handoffs(PinnedClient.Resource.SEMAPHORE));
+            measure("Lock handoff", trial -> trial.handoffs(Recipe.LOCK));
+            measure("Semaphore handoff", trial -> trial.handoffs(Recipe.SEMAPHORE));
             noteFlushTime(before, ServerMetrics.scrape(first));
         } finally {
             for (Cluster cluster : clusters) {
@@ -67,7 +62,7 @@ final class WatchLatencies {
     /** Warms up without any flush delay, which would allow too few calls for JIT compilation. */
     private WatchTrial warmUp(MeasuredSystem system, Cluster cluster) throws Exception {
         cluster.awaitAllServing();
-        WatchTrial trial = new WatchTrial(cluster, system.servers(), clients(system));
+        WatchTrial trial = new WatchTrial(cluster, system.servers(), system.driver());
         if (system.servers() instanceof SlowDiskServers) {
             cluster.addresses().forEach(server -> SlowDiskServers.disk(server).heal());
         }
@@ -97,15 +92,5 @@ final class WatchLatencies {
         if (!Double.isNaN(millis)) {
             results.note("While watches were timed, a flush took " + Markdown.number(millis) + " ms on average.");
         }
-    }
-
-    private static PinnedClient.Factory clients(MeasuredSystem system) throws IOException {
-        return switch (system.driver()) {
-            case BALSA_CLIENT -> BalsaStoreClient::pinned;
-            case JETCD, LIGHT_GRPC -> server -> EtcdStoreClient.pinned(server.clientUrl());
-            case LIGHT_GRPC_ON_BALSA -> server -> EtcdStoreClient.pinned(BalsaServers.etcdUrl(server));
-            case ZOOKEEPER_ASYNC -> ZooKeeperStoreClient::pinned;
-            default -> throw new IOException(system.name() + " does not support this measurement");
-        };
     }
 }

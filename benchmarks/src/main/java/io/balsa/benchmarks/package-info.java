@@ -2,9 +2,8 @@
  * Compares Balsa with alternative systems, in one run on one machine.
  *
  * <p>{@link io.balsa.benchmarks.Compare} parses the command line. {@link io.balsa.benchmarks.Rounds} runs the workloads
- * on fresh clusters, {@link io.balsa.benchmarks.FailOvers} kills and pauses leaders under a light load, and
- * {@link io.balsa.benchmarks.Growth} fills a cluster step by step. {@link io.balsa.benchmarks.report} writes the
- * results.
+ * on fresh clusters, and {@link io.balsa.benchmarks.FailOvers} kills and pauses leaders under a light load.
+ * {@link io.balsa.benchmarks.report} writes the results.
  */
 @NullMarked
 package io.balsa.benchmarks;

@@ -54,7 +54,6 @@ final class CompareTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--beside-writes, requires --flush-delay-ms",
         "--flush-delay-ms=-1, must not be negative",
         "--rates-only, requires --rates"
     })

@@ -117,7 +117,7 @@ public final class BalsaServers implements ServerKind {
         command.addAll(List.of("-jar", jar.toString(), "server", "--id", self.id()));
         command.addAll(List.of("--data-dir", self.directory().resolve("data").toString()));
         command.addAll(List.of("--http", self.clientHostAndPort(), "--raft", raft(self)));
-        command.addAll(List.of("--advertise-raft", raft(all.get(self.number() - 1))));
+        command.addAll(List.of("--advertise-raft", raft(self)));
         command.add("--peers");
         command.add(all.stream().map(peer -> peer.id() + "=" + raft(peer)).collect(Collectors.joining(",")));
         command.addAll(extra(tuning));

@@ -1,7 +1,5 @@
 package io.balsa.benchmarks.cluster;
 
-import io.balsa.process.Ports;
-import io.balsa.process.TcpProxy;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -23,7 +21,6 @@ public final class Cluster implements AutoCloseable {
     private final ServerKind kind;
     private final Path directory;
     private final List<Member> members = new ArrayList<>();
-    private final List<TcpProxy> proxies = new ArrayList<>();
     private final Thread hook = new Thread(this::killAll, "end-cluster");
     private Duration coldStart = Duration.ZERO;
 
@@ -34,32 +31,26 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts all members at once and waits for the first acknowledged write. */
     public static Cluster start(ServerKind kind, int size, Tuning tuning, Path parent) throws IOException {
-        return launch(kind, size, tuning, parent, false, List.of());
+        return launch(kind, size, tuning, parent, List.of());
     }
 
     /** Starts servers that get only the CPU time which their clients leave, as if those had machines of their own. */
     public static Cluster startWithLowPriority(ServerKind kind, int size, Path parent) throws IOException {
-        return launch(kind, size, Tuning.DEFAULT, parent, false, List.of("nice", "-n", "10"));
-    }
-
-    /** Starts a cluster of Balsa, etcd or ZooKeeper whose members reach each other through proxies. */
-    public static Cluster startWithProxies(ServerKind kind, int size, Path parent) throws IOException {
-        return launch(kind, size, Tuning.DEFAULT, parent, true, List.of());
+        return launch(kind, size, Tuning.DEFAULT, parent, List.of("nice", "-n", "10"));
     }
 
     private static Cluster launch(
-            ServerKind kind, int size, Tuning tuning, Path parent, boolean proxied, List<String> wrapper)
+            ServerKind kind, int size, Tuning tuning, Path parent, List<String> wrapper)
             throws IOException {
         Files.createDirectories(parent);
         Cluster cluster = new Cluster(kind, Files.createTempDirectory(parent.toAbsolutePath(), kind.name() + "-"));
         Runtime.getRuntime().addShutdownHook(cluster.hook);
         try {
             List<Address> addresses = Address.allocate(size, cluster.directory);
-            List<Address> advertised = proxied ? cluster.startProxies(addresses) : addresses;
             for (Address address : addresses) {
                 Files.createDirectories(address.directory());
                 List<String> command = new ArrayList<>(wrapper);
-                command.addAll(kind.prepare(address, advertised, tuning));
+                command.addAll(kind.prepare(address, addresses, tuning));
                 cluster.members.add(new Member(address, command));
             }
             cluster.startAll(tuning);
@@ -68,23 +59,6 @@ public final class Cluster implements AutoCloseable {
             throw e;
         }
         return cluster;
-    }
-
-    /** Puts a proxy in front of each peer port, and returns the addresses with the proxies' ports. */
-    private List<Address> startProxies(List<Address> addresses) throws IOException {
-        List<Address> advertised = new ArrayList<>();
-        for (Address real : addresses) {
-            TcpProxy proxy = new TcpProxy(Ports.free(), real.peerPort());
-            proxies.add(proxy);
-            advertised.add(
-                    new Address(real.number(), real.directory(), real.clientPort(), proxy.port(), real.electionPort()));
-        }
-        return advertised;
-    }
-
-    /** Sets the round-trip time between the members. Requires {@link #startWithProxies}. */
-    public void delayLinks(Duration roundTrip) {
-        proxies.forEach(proxy -> proxy.latency(roundTrip.dividedBy(2)));
     }
 
     private void startAll(Tuning tuning) throws IOException {
@@ -220,7 +194,6 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         killAll();
-        proxies.forEach(TcpProxy::close);
         Runtime.getRuntime().removeShutdownHook(hook);
         delete(directory);
     }

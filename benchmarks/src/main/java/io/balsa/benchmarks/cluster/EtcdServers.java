@@ -74,7 +74,7 @@ public final class EtcdServers implements ServerKind {
                 "--listen-client-urls=" + self.clientUrl() + (tls == null ? "" : ",https://" + tlsHostAndPort(self)),
                 "--advertise-client-urls=" + self.clientUrl(),
                 "--listen-peer-urls=" + peerUrl(self),
-                "--initial-advertise-peer-urls=" + peerUrl(all.get(self.number() - 1)),
+                "--initial-advertise-peer-urls=" + peerUrl(self),
                 "--initial-cluster=" + peers,
                 "--initial-cluster-state=new",
                 "--initial-cluster-token=" + all.getFirst().peerPort(),

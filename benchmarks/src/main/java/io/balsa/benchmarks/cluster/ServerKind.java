@@ -26,9 +26,6 @@ public interface ServerKind {
 
     /**
      * Writes what the member needs into its directory, which exists, and returns its command line.
-     *
-     * @param self the address on which the member listens
-     * @param all the addresses at which the members reach each other
      */
     List<String> prepare(Address self, List<Address> all, Tuning tuning) throws IOException;
 

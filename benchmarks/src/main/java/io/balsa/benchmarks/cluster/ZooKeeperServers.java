@@ -110,7 +110,7 @@ public final class ZooKeeperServers implements ServerKind {
         for (Address peer : all) {
             config.append("server.").append(peer.number()).append('=').append(Address.HOST);
             config.append(':')
-                    .append(peer.number() == self.number() ? self.peerPort() : peer.peerPort())
+                    .append(peer.peerPort())
                     .append(':')
                     .append(peer.electionPort())
                     .append('\n');

@@ -1,155 +1,95 @@
 package io.balsa.benchmarks.driver;
 
+import io.balsa.benchmarks.client.JarClient;
+import io.balsa.benchmarks.client.KeyValues;
+import io.balsa.benchmarks.client.Protocol;
+import io.balsa.benchmarks.client.Retry;
+import io.balsa.benchmarks.client.Target;
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.grpc.LightEtcdDriver;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.Values;
-import io.balsa.client.BalsaClient;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The client libraries and protocols through which the measured systems are accessed. */
 public enum DriverKind {
-    BALSA_CLIENT {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return balsa(route, values);
-        }
+    BALSA_CLIENT(Protocol.BALSA),
+    /** Balsa's client, connected only to a follower. */
+    BALSA_FOLLOWER(Protocol.BALSA),
+    JETCD(Protocol.ETCD),
+    LIGHT_GRPC(Protocol.ETCD),
+    LIGHT_GRPC_ON_BALSA(Protocol.ETCD),
+    ZOOKEEPER(Protocol.ZOOKEEPER);
 
-        @Override
-        public Reader openReader(Route route) {
-            return balsa(route, NOTHING);
-        }
-    },
-    BALSA_FOLLOWER {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            Address follower = route.all()
-                    .get((route.all().indexOf(route.preferred().getFirst()) + 1)
-                            % route.all().size());
-            return new BalsaDriver(
-                    BalsaClient.builder().endpoints(follower.clientUrl()).discovery(false),
-                    Duration.ofMillis(route.operationTimeoutMillis()),
-                    values);
-        }
+    /** The node whose children are the keys in ZooKeeper. */
+    private static final String DIRECTORY = "bench";
 
-        @Override
-        public Reader openReader(Route route) {
-            return balsa(route, NOTHING);
-        }
-    },
-    JETCD {
-        @Override
-        public Driver open(Route route, int clients, Values values) {
-            return new EtcdDriver(urls(route.preferred()), values);
-        }
+    public final Protocol protocol;
 
-        @Override
-        public Reader openReader(Route route) {
-            return new EtcdDriver(urls(route.preferred()), NOTHING);
-        }
-    },
-    LIGHT_GRPC {
-        @Override
-        public Driver open(Route route, int clients, Values values) throws IOException, InterruptedException {
-            return light(route, route.preferred().getFirst().client(), values);
-        }
-
-        @Override
-        public Reader openReader(Route route) throws IOException, InterruptedException {
-            return JETCD.openReader(route);
-        }
-    },
-    LIGHT_GRPC_ON_BALSA {
-        @Override
-        public Driver open(Route route, int clients, Values values) throws IOException, InterruptedException {
-            return light(route, BalsaServers.etcdSocket(route.preferred().getFirst()), values);
-        }
-
-        @Override
-        public Reader openReader(Route route) {
-            return new EtcdDriver(
-                    route.preferred().stream().map(BalsaServers::etcdUrl).toList(), NOTHING);
-        }
-    },
-    ZOOKEEPER_ASYNC {
-        @Override
-        public Driver open(Route route, int clients, Values values) throws IOException, InterruptedException {
-            return zooKeeper(route, values);
-        }
-
-        @Override
-        public Reader openReader(Route route) throws IOException, InterruptedException {
-            return zooKeeper(route, NOTHING);
-        }
-    };
-
-    private static final Values NOTHING = new Values(0);
-
-    public abstract Driver open(Route route, int clients, Values values) throws IOException, InterruptedException;
-
-    /** Opens a reader for the keys that a driver of this kind has written. */
-    public abstract Reader openReader(Route route) throws IOException, InterruptedException;
-
-    /**
-     * The servers that a driver connects to, and its timeouts.
-     *
-     * @param all the whole cluster
-     * @param preferred where to send operations: only the leader if it must handle them all, otherwise every server
-     * @param failOver whether servers will fail, so that a client tied to one server must also know the others
-     * @param sessionTimeoutMillis the session timeout, for clients that have sessions
-     * @param operationTimeoutMillis the operation timeout, for clients that support one
-     */
-    public record Route(
-            List<Address> all,
-            List<Address> preferred,
-            boolean failOver,
-            int sessionTimeoutMillis,
-            int operationTimeoutMillis) {
-        private static final int SESSION_TIMEOUT_MILLIS = 10_000;
-        private static final int OPERATION_TIMEOUT_MILLIS = 10_000;
-
-        public static Route toLeader(List<Address> all, int leader) {
-            return new Route(all, List.of(all.get(leader)), false, SESSION_TIMEOUT_MILLIS, OPERATION_TIMEOUT_MILLIS);
-        }
-
-        public static Route toAll(List<Address> all) {
-            return new Route(all, all, false, SESSION_TIMEOUT_MILLIS, OPERATION_TIMEOUT_MILLIS);
-        }
-
-        public static Route throughFailures(List<Address> all, int sessionTimeoutMillis, int operationTimeoutMillis) {
-            return new Route(all, all, true, sessionTimeoutMillis, operationTimeoutMillis);
-        }
+    DriverKind(Protocol protocol) {
+        this.protocol = protocol;
     }
 
-    private static BalsaDriver balsa(Route route, Values values) {
-        return new BalsaDriver(
-                BalsaClient.builder().endpoints(urls(route.all())),
-                Duration.ofMillis(route.operationTimeoutMillis()),
-                values);
+    /** Returns what the Java client of this kind's protocol needs to connect to these servers. */
+    public Target target(List<Address> servers, Duration ttl) {
+        List<String> addresses = servers.stream()
+                .map(this == LIGHT_GRPC_ON_BALSA ? Address::electionHostAndPort : Address::clientHostAndPort)
+                .toList();
+        return new Target(protocol, addresses, null, ttl);
     }
 
-    private static Driver light(Route route, InetSocketAddress server, Values values)
-            throws IOException, InterruptedException {
-        if (route.failOver()) {
+    public Driver open(Route route, Values values) throws IOException, InterruptedException {
+        if (this != LIGHT_GRPC && this != LIGHT_GRPC_ON_BALSA) {
+            return openAdapters(route, values);
+        }
+        if (route.preferred().size() > 1) {
             throw new IOException("the light gRPC client does not reconnect, so it cannot measure failover");
         }
-        return new LightEtcdDriver(server, values);
+        Address leader = route.preferred().getFirst();
+        return new LightEtcdDriver(this == LIGHT_GRPC ? leader.client() : BalsaServers.etcdSocket(leader), values);
     }
 
-    private static ZooKeeperDriver zooKeeper(Route route, Values values) throws IOException, InterruptedException {
-        List<String> servers =
-                route.preferred().stream().map(Address::clientHostAndPort).toList();
-        List<String> connect = route.failOver()
-                ? servers.stream().map(server -> String.join(",", servers)).toList()
-                : servers;
-        return new ZooKeeperDriver(connect, route.sessionTimeoutMillis(), values);
+    /** Opens a driver with the client in another jar of Balsa. */
+    public Driver open(Route route, Values values, JarClient jar) throws IOException {
+        return new AdapterDriver(List.of(jar.connectForLoad(target(route), route.deadline())), "", values);
     }
 
-    private static List<String> urls(List<Address> servers) {
-        return servers.stream().map(Address::clientUrl).toList();
+    /** Opens a reader for the keys that a driver of this kind has written. */
+    public Reader openReader(Route route) throws IOException, InterruptedException {
+        return (this == BALSA_FOLLOWER ? BALSA_CLIENT : this).openAdapters(route, new Values(0));
+    }
+
+    private Target target(Route route) {
+        List<Address> servers = switch (this) {
+            case BALSA_CLIENT -> route.all();
+            case BALSA_FOLLOWER -> List.of(route.follower());
+            case JETCD, LIGHT_GRPC, LIGHT_GRPC_ON_BALSA, ZOOKEEPER -> route.preferred();
+        };
+        return target(servers, route.sessionTimeout());
+    }
+
+    /** Opens one client. A session of ZooKeeper uses one server at a time, so there is one for each preferred server. */
+    private AdapterDriver openAdapters(Route route, Values values) throws IOException, InterruptedException {
+        if (this != ZOOKEEPER) {
+            return new AdapterDriver(List.of(target(route).connectForLoad(route.deadline())), "", values);
+        }
+        List<KeyValues> sessions = new ArrayList<>();
+        try {
+            while (sessions.size() < route.preferred().size()) {
+                sessions.add(target(route).connectForLoad(route.deadline()));
+            }
+            Retry.createDirectory(sessions.getFirst(), DIRECTORY);
+            return new AdapterDriver(sessions, DIRECTORY + "/", values);
+        } catch (Exception failure) { // The client libraries declare Exception.
+            sessions.forEach(KeyValues::close);
+            if (failure instanceof InterruptedException interrupted) {
+                throw interrupted;
+            }
+            throw new IOException(failure.getMessage(), failure);
+        }
     }
 }

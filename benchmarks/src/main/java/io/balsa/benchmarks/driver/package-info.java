@@ -1,8 +1,4 @@
-/**
- * The drivers: each system's best client library.
- *
- * <p>A {@link io.balsa.benchmarks.driver.Reader} reads back what a driver has written.
- */
+/** Connects the load generator to a cluster, through a system's adapter or the light gRPC client. */
 @NullMarked
 package io.balsa.benchmarks.driver;
 

@@ -48,7 +48,7 @@ public final class LightEtcdDriver implements Driver {
 
     @Override
     public boolean supports(Kind kind) {
-        return kind == Kind.PUT || kind == Kind.GET || kind.isKubernetes();
+        return true;
     }
 
     /** Updates each object once, which creates it or reveals its revision, and then starts the watch. */
@@ -59,7 +59,7 @@ public final class LightEtcdDriver implements Driver {
         }
         KubernetesLoad objects = new KubernetesLoad(connection, Math.toIntExact(load.keys()));
         kubernetes = objects;
-        Preload.run(this, Kind.UPDATE, PREPARING_CLIENTS, 0, load.keys(), PREPARE_SECONDS_MAX);
+        Preload.run(this, Kind.UPDATE, PREPARING_CLIENTS, load.keys(), PREPARE_SECONDS_MAX);
         CompletableFuture<Void> watching = new CompletableFuture<>();
         connection.execute(() -> objects.watch(watching));
         try {
@@ -77,7 +77,6 @@ public final class LightEtcdDriver implements Driver {
                 case GET -> get(key, completion);
                 case UPDATE -> kubernetes().update(Math.toIntExact(key), completion);
                 case LIST -> kubernetes().list(completion);
-                default -> completion.failed("not supported");
             }
         });
     }

@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.holds;
 
+import io.balsa.benchmarks.client.Adapter;
+import io.balsa.benchmarks.client.Target;
 import io.balsa.benchmarks.cluster.ChildJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,7 +12,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The client under test, in a dedicated JVM so that its threads, connections and CPU time can be counted. */
 public final class ClientProcess implements AutoCloseable {
-    private static final Duration TTL = Duration.ofSeconds(15);
-
     /** The lines of the process's input. The response to each is the number of threads. */
     enum Request {
         /** Creates a client, and lets it make a first call. */
@@ -39,41 +38,37 @@ public final class ClientProcess implements AutoCloseable {
     private final Process process;
 
     /** Starts the process. The classes in {@code clientJar} replace those of this build. */
-    ClientProcess(Library library, @Nullable Path clientJar, Hold hold, int count, List<String> servers)
+    ClientProcess(Target target, @Nullable Path clientJar, Hold hold, int count)
             throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(library.name(), hold.name(), Integer.toString(count)));
-        arguments.addAll(servers);
+        List<String> arguments = new ArrayList<>(List.of(hold.name(), Integer.toString(count)));
+        arguments.addAll(target.arguments());
         process = ChildJvm.start(List.of("-Xmx512m"), clientJar, ClientProcess.class, arguments);
     }
 
-    /** Runs the process, which exits at the end of its input. The arguments are the library, hold, count and servers. */
+    /** Runs the process, which exits at the end of its input. The arguments are the hold, count and target. */
     public static void main(String[] arguments) {
         try {
-            serve(
-                    Library.valueOf(arguments[0]),
-                    Hold.valueOf(arguments[1]),
-                    Integer.parseInt(arguments[2]),
-                    List.of(arguments).subList(3, arguments.length));
+            serve(Hold.valueOf(arguments[0]), Integer.parseInt(arguments[1]), Target.parse(List.of(arguments).subList(2, arguments.length)));
         } catch (Exception | LinkageError failure) { // The client libraries declare Exception.
             System.err.println("the client has failed: " + failure);
         }
         Runtime.getRuntime().halt(0);
     }
 
-    private static void serve(Library library, Hold hold, int count, List<String> servers) throws Exception {
+    private static void serve(Hold hold, int count, Target target) throws Exception {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
-        List<Recipes> clients = new ArrayList<>();
+        List<Adapter> clients = new ArrayList<>();
         CompletableFuture<?> taken = CompletableFuture.completedFuture(true);
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             switch (Request.valueOf(line)) {
                 case CONNECT -> {
-                    clients.add(library.connect(servers, TTL));
-                    var _ = clients.getFirst().count(Hold.REGISTRATIONS);
+                    clients.add(target.connect());
+                    var _ = Hold.REGISTRATIONS.count(clients.getFirst());
                 }
-                case TAKE -> taken = clients.getFirst().take(hold, count);
+                case TAKE -> taken = hold.take(clients.getFirst(), count);
                 case AWAIT -> taken.get(HoldTrial.WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
                 case THREADS -> {}
-                case LEAVE -> clients.removeFirst().leave();
+                case LEAVE -> clients.removeFirst().close();
             }
             System.out.println(ManagementFactory.getThreadMXBean().getThreadCount());
         }

@@ -1,5 +1,7 @@
 package io.balsa.benchmarks.holds;
 
+import io.balsa.benchmarks.client.Adapter;
+import io.balsa.benchmarks.client.Store;
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.BalsaOptions;
 import io.balsa.benchmarks.cluster.BalsaServers;
@@ -126,12 +128,12 @@ public final class HoldLoad implements Callable<Integer> {
         List<String> servers = new ArrayList<>(
                 cluster.addresses().stream().map(Address::clientHostAndPort).toList());
         Collections.swap(servers, 0, cluster.awaitLeader());
-        Recipes observer = system.connect(servers, LONG_TTL);
-        Recipes holder = hold.waits() ? system.connect(servers, LONG_TTL) : null;
+        Adapter observer = system.target(servers, LONG_TTL).connect();
+        Adapter holder = hold.waits() ? system.target(servers, LONG_TTL).connect() : null;
         if (holder != null) {
-            holder.take(hold, count).get(HoldTrial.WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
+            hold.take(holder, count).get(HoldTrial.WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
         }
-        try (ClientProcess client = new ClientProcess(system, clientJar(system), hold, count, servers)) {
+        try (ClientProcess client = new ClientProcess(system.target(servers, Store.TTL), clientJar(system), hold, count)) {
             HoldTrial trial = new HoldTrial(
                     cluster,
                     observer,
@@ -149,11 +151,11 @@ public final class HoldLoad implements Callable<Integer> {
             if (holder != null && system != Library.ETCD) {
                 trial.takeOver(holder);
             } else if (holder != null) {
-                holder.leave();
+                holder.close();
             }
             trial.leave();
         }
-        observer.leave();
+        observer.close();
     }
 
     private void add(Library system, String row, String value) {

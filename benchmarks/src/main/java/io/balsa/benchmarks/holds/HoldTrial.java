@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.holds;
 
+import io.balsa.benchmarks.client.Adapter;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Usage;
 import io.balsa.benchmarks.holds.ClientProcess.Request;
@@ -20,7 +21,7 @@ import java.util.function.BiConsumer;
  */
 record HoldTrial(
         Cluster cluster,
-        Recipes observer,
+        Adapter observer,
         ClientProcess client,
         Hold hold,
         int count,
@@ -68,16 +69,16 @@ record HoldTrial(
         add("idle client's CPU without JIT, % of a core", 100 * (clientSeconds() - own) / seconds);
         add("idle servers' CPU without JIT, % of a core", 100 * (serverSeconds() - servers) / seconds);
         add("idle log entries/s", (observer.logIndex() - index) / seconds);
-        long found = observer.count(hold);
+        long found = hold.count(observer);
         if (found != entries()) {
             throw new IOException("the idle servers have " + found + " entries instead of " + entries());
         }
     }
 
     /** Lets the client take the locks over from {@code holder}. */
-    void takeOver(Recipes holder) throws Exception {
+    void takeOver(Adapter holder) throws Exception {
         long begin = System.nanoTime();
-        holder.leave();
+        holder.close();
         client.send(Request.AWAIT);
         add("take over after a release of all, ms", (System.nanoTime() - begin) / 1e6);
         awaitEntries(count);
@@ -104,7 +105,7 @@ record HoldTrial(
         long begin = System.nanoTime();
         while (true) {
             long queriedAt = System.nanoTime();
-            long found = observer.count(hold);
+            long found = hold.count(observer);
             if (found == expected) {
                 return;
             }

@@ -2,7 +2,6 @@ package io.balsa.benchmarks.light;
 
 import io.balsa.benchmarks.light.Sample.Outcome;
 import io.balsa.benchmarks.light.Sample.Series;
-import io.balsa.benchmarks.store.StoreClient;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,7 +24,7 @@ public final class LightLoad implements AutoCloseable {
 
     private record Started(double seconds, CompletableFuture<Sample> sample) {}
 
-    private final List<StoreClient> clients;
+    private final List<Application> clients;
     private final long origin = System.nanoTime();
     private final Queue<Started> started = new ConcurrentLinkedQueue<>();
     /** The time at which each revision was acknowledged. */
@@ -36,7 +35,7 @@ public final class LightLoad implements AutoCloseable {
     private volatile boolean closed;
 
     /** Starts the load. */
-    public LightLoad(List<StoreClient> clients) {
+    public LightLoad(List<Application> clients) {
         this.clients = clients;
         this.generator = CompletableFuture.runAsync(this::generate, task -> new Thread(task, "light-load").start());
     }
@@ -97,7 +96,7 @@ public final class LightLoad implements AutoCloseable {
     private CompletableFuture<Sample> measure(Series series, int client, double due, CompletableFuture<?> call) {
         // The extra period lets a library with its own deadline report the outcome.
         return call.thenApply(response -> Outcome.OK)
-                .orTimeout(StoreClient.TIMEOUT.toNanos() + PERIOD_NANOS, TimeUnit.NANOSECONDS)
+                .orTimeout(Application.TIMEOUT.toNanos() + PERIOD_NANOS, TimeUnit.NANOSECONDS)
                 .exceptionally(failure -> {
                     Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
                     return series == Series.GET || clients.get(client).isNotApplied(cause)

@@ -1,11 +1,9 @@
 package io.balsa.benchmarks.light;
 
-import io.balsa.benchmarks.store.StoreClient;
-
 /**
  * One call, or one inspection of a cache.
  *
- * @param seconds its scheduled start; in a {@link Trial}, relative to the start of the fault
+ * @param seconds its scheduled start; with slow servers, relative to the start of the fault
  * @param millis the call's latency, or the cache's staleness
  */
 public record Sample(Series series, int client, double seconds, double millis, Outcome outcome) {
@@ -24,7 +22,7 @@ public record Sample(Series series, int client, double seconds, double millis, O
 
     /** Returns the latency, or the timeout for an unsuccessful call, so that failing quickly is no advantage. */
     public double effectiveMillis() {
-        return outcome == Outcome.OK ? millis : (double) StoreClient.TIMEOUT.toMillis();
+        return outcome == Outcome.OK ? millis : (double) Application.TIMEOUT.toMillis();
     }
 
     public Sample relativeTo(double originSeconds) {

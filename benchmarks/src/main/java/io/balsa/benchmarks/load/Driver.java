@@ -18,7 +18,7 @@ public interface Driver extends AutoCloseable {
      * Starts an operation and returns without waiting for it.
      *
      * @param client from 0 up to the number of clients that the driver was opened for
-     * @param key the number of a key, see {@link Keys}; ignored by {@link Kind#CAS}
+     * @param key the number of a key, see {@link Keys}
      */
     void start(int client, Kind kind, long key, Completion completion);
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes each key of a range once, as fast as the system allows. */
+/** Writes each key once, as fast as the system allows. */
 public final class Preload {
     private static final int FAILURES_MAX = 10_000;
     private static final long MILLIS_PER_FAILURE = 2;
@@ -20,19 +20,19 @@ public final class Preload {
     private final CountDownLatch running;
     private volatile String lastFailure = "";
 
-    private Preload(Driver driver, Kind kind, int clients, long from, long end) {
+    private Preload(Driver driver, Kind kind, int clients, long end) {
         this.driver = driver;
         this.kind = kind;
         this.clients = clients;
-        this.next = new AtomicLong(from);
+        this.next = new AtomicLong();
         this.end = end;
         this.running = new CountDownLatch(clients);
     }
 
-    /** Writes the keys from {@code from} to {@code end}, exclusive. Throws on a timeout or too many failures. */
-    public static void run(Driver driver, Kind kind, int clients, long from, long end, long secondsMax)
+    /** Writes the keys from 0 to {@code end}, exclusive. Throws on a timeout or too many failures. */
+    public static void run(Driver driver, Kind kind, int clients, long end, long secondsMax)
             throws IOException, InterruptedException {
-        new Preload(driver, kind, clients, from, end).run(secondsMax);
+        new Preload(driver, kind, clients, end).run(secondsMax);
     }
 
     private void run(long secondsMax) throws IOException, InterruptedException {

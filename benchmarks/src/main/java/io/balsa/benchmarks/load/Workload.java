@@ -2,7 +2,6 @@ package io.balsa.benchmarks.load;
 
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
@@ -17,33 +16,16 @@ import java.util.stream.Stream;
 public record Workload(String name, List<Kind> kinds, int valueBytes, boolean usesThreads) {
     private static final int KIB = 1024;
     private static final int UPDATES_PER_LIST = 5_000;
-    /** Each page of a list takes megabytes, so hundreds of concurrent lists would only measure overload. */
-    private static final int LISTING_CLIENTS_MAX = 4;
-
     public static final List<Workload> ALL = List.of(
             new Workload("put", List.of(Kind.PUT), 0),
             new Workload("put-threads", List.of(Kind.PUT), 0, true),
             new Workload("get", List.of(Kind.GET), 0),
-            new Workload("lease-get", List.of(Kind.LEASE_GET), 0),
-            new Workload("stale-get", List.of(Kind.STALE_GET), 0),
             new Workload("mix", List.of(Kind.PUT, Kind.GET), 0),
-            new Workload("cas", List.of(Kind.CAS), 0),
-            new Workload("txn", List.of(Kind.TXN), 0),
-            new Workload("range", List.of(Kind.RANGE), 0),
-            new Workload("listing", List.of(Kind.LISTING), 0, true),
-            new Workload("put-1k", List.of(Kind.PUT), KIB),
-            new Workload("put-4k", List.of(Kind.PUT), 4 * KIB),
             new Workload("put-16k", List.of(Kind.PUT), 16 * KIB),
-            new Workload("put-256k", List.of(Kind.PUT), 256 * KIB),
-            new Workload("put-1m", List.of(Kind.PUT), 1024 * KIB),
-            new Workload("kubernetes", updatesAndOneList(), Pods.MEAN_BYTES),
-            new Workload("kubernetes-update", List.of(Kind.UPDATE), Pods.MEAN_BYTES),
-            new Workload("kubernetes-list", List.of(Kind.LIST), Pods.MEAN_BYTES));
+            new Workload("kubernetes", updatesAndOneList(), Pods.MEAN_BYTES));
 
     /** Limits the total size of all values, so that large ones stay within every system's default quota and heap. */
     private static final long LIVE_BYTES_MAX = 256L * KIB * KIB;
-
-    private static final Set<Kind> ANY_SERVER = Set.of(Kind.STALE_GET, Kind.RANGE);
 
     public Workload(String name, List<Kind> kinds, int valueBytes) {
         this(name, kinds, valueBytes, false);
@@ -75,16 +57,5 @@ public record Workload(String name, List<Kind> kinds, int valueBytes, boolean us
     /** Returns the key count {@code given}, reduced if this workload's values would take too much space. */
     public long keysOf(long given) {
         return valueBytes == 0 ? given : Math.min(given, LIVE_BYTES_MAX / valueBytes);
-    }
-
-    /** Returns the client count {@code given}, reduced if this workload only lists. */
-    public int clientsOf(int given) {
-        boolean onlyLists = kinds.equals(List.of(Kind.LIST)) || kinds.equals(List.of(Kind.LISTING));
-        return onlyLists ? Math.min(given, LISTING_CLIENTS_MAX) : given;
-    }
-
-    /** Returns whether clients should be spread over all servers instead of connecting to the leader. */
-    public boolean servedByAny() {
-        return ANY_SERVER.containsAll(kinds);
     }
 }

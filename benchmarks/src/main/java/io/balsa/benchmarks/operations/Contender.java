@@ -1,12 +1,13 @@
 package io.balsa.benchmarks.operations;
 
+import io.balsa.benchmarks.client.Protocol;
+import io.balsa.benchmarks.client.Store;
+import io.balsa.benchmarks.client.Target;
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.Certificates;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.cluster.ServerKind;
-import io.balsa.benchmarks.operations.client.Target;
-import io.balsa.benchmarks.operations.client.Target.Protocol;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +38,6 @@ record Contender(
             case ETCD -> List.of(tls == null ? leader.clientHostAndPort() : EtcdServers.tlsHostAndPort(leader));
             case ZOOKEEPER -> List.of(leader.clientHostAndPort());
         };
-        return new Target(protocol, command, addresses, tls == null ? null : tls.authority());
+        return new Target(protocol, addresses, tls == null ? null : tls.authority(), Store.TTL);
     }
 }

@@ -1,17 +1,19 @@
 package io.balsa.benchmarks.operations;
 
+import io.balsa.benchmarks.client.Retry;
+import io.balsa.benchmarks.client.Store;
+import io.balsa.benchmarks.client.Target;
 import io.balsa.benchmarks.cluster.ChildJvm;
-import io.balsa.benchmarks.driver.Outcomes;
-import io.balsa.benchmarks.operations.client.Store;
-import io.balsa.benchmarks.operations.client.Target;
+import io.balsa.benchmarks.load.Outcomes;
+import io.balsa.benchmarks.operations.trial.Cli;
 import io.balsa.benchmarks.operations.trial.Parallel;
 import io.balsa.benchmarks.operations.trial.Trial;
-import io.balsa.benchmarks.store.StoreClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,20 +25,20 @@ public final class Generator {
     private static final String FAILURE = "failure ";
     private static final Duration LEAD_IN = Duration.ofMillis(200);
 
-    private final Target target;
+    private final Cli cli;
     private final List<Store> clients = new ArrayList<>();
     private int trials;
 
-    private Generator(Target target) {
-        this.target = target;
+    private Generator(Cli cli) {
+        this.cli = cli;
     }
 
-    static Process start(Target target, @Nullable Path clientJar) throws IOException {
+    static Process start(Cli cli, @Nullable Path clientJar) throws IOException {
         return ChildJvm.start(
                 List.of("-Xms1g", "-Xmx1g", "-XX:+UseParallelGC", "--enable-native-access=ALL-UNNAMED"),
                 clientJar,
                 Generator.class,
-                target.arguments());
+                Stream.concat(cli.target().arguments().stream(), Stream.of(cli.executable())).toList());
     }
 
     /** Lets a started process measure one round, and returns the result. Throws if a call or a check fails. */
@@ -54,9 +56,9 @@ public final class Generator {
         throw new IOException("the client's process has exited");
     }
 
-    /** Runs the process, which exits at the end of its input. The arguments are those of a {@link Target}. */
+    /** Runs the process, which exits at the end of its input. The arguments are those of a {@link Target}, and the command. */
     public static void main(String[] arguments) {
-        Generator generator = new Generator(Target.parse(List.of(arguments)));
+        Generator generator = new Generator(new Cli(List.of(arguments).getLast(), Target.parse(List.of(arguments))));
         try {
             for (String line; (line = IO.readln()) != null; ) {
                 String[] words = line.split(" ", 2);
@@ -75,7 +77,7 @@ public final class Generator {
             Trial.Timing timing = new Trial.Timing(LEAD_IN, duration, Store.TTL.dividedBy(2));
             return RESULT
                     + row.operation()
-                            .measure(new Trial(target, List.copyOf(clients), "trial-" + ++trials, row.size(), timing));
+                            .measure(new Trial(cli, List.copyOf(clients), "trial-" + ++trials, row.size(), timing));
         } catch (Exception | LinkageError failure) { // The client libraries declare Exception.
             return FAILURE + Outcomes.reason(failure).replaceAll("\\R", " ");
         }
@@ -89,8 +91,8 @@ public final class Generator {
         }
         Parallel.forEach(surplus.size(), number -> surplus.get(number).close());
         while (clients.size() < count) {
-            clients.add(target.connect());
-            StoreClient.retry(() -> clients.getLast().count("none"));
+            clients.add(cli.target().connect());
+            Retry.call(() -> clients.getLast().count("none"));
         }
     }
 }

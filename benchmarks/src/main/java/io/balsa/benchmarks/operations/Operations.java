@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.operations;
 
+import io.balsa.benchmarks.client.Protocol;
 import io.balsa.benchmarks.cluster.BalsaOptions;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Certificates;
@@ -10,7 +11,6 @@ import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.cluster.Shell;
 import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
-import io.balsa.benchmarks.operations.client.Target.Protocol;
 import io.balsa.benchmarks.operations.trial.Operation.Scale;
 import io.balsa.benchmarks.report.Comparison;
 import io.balsa.benchmarks.report.Machine;

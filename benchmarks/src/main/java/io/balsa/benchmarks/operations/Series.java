@@ -1,8 +1,9 @@
 package io.balsa.benchmarks.operations;
 
+import io.balsa.benchmarks.client.Protocol;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.Tuning;
-import io.balsa.benchmarks.operations.client.Target.Protocol;
+import io.balsa.benchmarks.operations.trial.Cli;
 import io.balsa.benchmarks.report.Figure;
 import io.balsa.benchmarks.report.Markdown;
 import io.balsa.benchmarks.report.Results;
@@ -34,7 +35,7 @@ final class Series implements AutoCloseable {
         Cluster cluster = Cluster.start(system.servers(), NODES, Tuning.DEFAULT, work);
         clusters.add(cluster);
         cluster.awaitAllServing();
-        started.add(new Started(system, Generator.start(system.target(cluster), system.clientJar())));
+        started.add(new Started(system, Generator.start(new Cli(system.command(), system.target(cluster)), system.clientJar())));
     }
 
     /** Runs a row without recording it. etcd gets half the time, because only its client has code to compile. */

@@ -85,12 +85,6 @@ public final class Report {
                 failures(run -> run.offeredPerSecond() > 0),
                 openLoop());
         section(text, "Operations", FigureTable.of(results.figures()));
-        section(text, "Round trips per call, with simulated delay between the servers", roundTrips());
-        section(
-                text,
-                "Latency beside writes",
-                Failures.summary(results.besideWrites(), CallLatency::system, CallLatency::failed),
-                besideWrites());
         section(text, "Watches and handoffs: medians, in milliseconds", WatchLatency.table(results.watches()));
         section(text, "Failover: write outage, in milliseconds", FailOverTable.of(results.outages()));
         section(text, "Cold start: new cluster to first acknowledged write, in seconds", coldStart());
@@ -207,32 +201,6 @@ public final class Report {
         return table;
     }
 
-    private Markdown roundTrips() {
-        Markdown table = Markdown.table("system", "call", "at the leader", "at a follower");
-        for (RoundTripCount count : results.roundTrips()) {
-            table.row(
-                    count.system(),
-                    count.call(),
-                    Markdown.spread(count.atLeader()),
-                    Markdown.spread(count.atFollower()));
-        }
-        return table;
-    }
-
-    private Markdown besideWrites() {
-        Markdown table = Markdown.table("system", "call", "calls", "failed", "p50 ms", "p50 in flushes");
-        for (CallLatency latency : results.besideWrites()) {
-            table.row(
-                    latency.system(),
-                    latency.call(),
-                    Integer.toString(latency.calls()),
-                    Long.toString(latency.failed()),
-                    Markdown.number(latency.millis()),
-                    Markdown.number(latency.millis() / (double) latency.flushMillis()));
-        }
-        return table;
-    }
-
     private Markdown coldStart() {
         Markdown table = Markdown.table("servers", "nodes", "runs", "median (min–max)");
         results.coldStarts().stream()
@@ -258,43 +226,21 @@ public final class Report {
         Plot tail =
                 new Plot("Put latency, 99th percentile", "concurrent callers of one client", "p99 in ms, corrected");
         Plot cpu = new Plot("CPU of all servers", "concurrent callers of one client", "CPU s per 10,000 puts");
-        Plot growth = new Plot("Put throughput by number of keys", "keys", "puts/s");
-        int mostClients = results.runs().stream().mapToInt(Run::clients).max().orElse(0);
         results.cases().forEach((of, rounds) -> {
             if (of.workload().equals("put") && of.offeredPerSecond() == 0) {
                 String name = of.nodes() == 3 ? of.system() : of.system() + ", " + of.nodes() + " nodes";
-                if (of.keys() == mostUsualKeys()) {
-                    rate.add(
-                            name,
-                            of.clients(),
-                            Results.spread(rounds, run -> run.result().donePerSecond()));
-                    tail.add(
-                            name,
-                            of.clients(),
-                            Results.spread(
-                                    rounds, run -> run.result().latencies().p99()));
-                    cpu.add(name, of.clients(), Results.spread(rounds, Run::serverCpuPer10k));
-                }
-                if (of.clients() == mostClients) {
-                    growth.add(
-                            name,
-                            (double) of.keys(),
-                            Results.spread(rounds, run -> run.result().donePerSecond()));
-                }
+                rate.add(name, of.clients(), Results.spread(rounds, run -> run.result().donePerSecond()));
+                tail.add(name, of.clients(), Results.spread(rounds, run -> run.result().latencies().p99()));
+                cpu.add(name, of.clients(), Results.spread(rounds, Run::serverCpuPer10k));
             }
         });
         put("puts.svg", rate);
         put("puts-p99.svg", tail);
         put("puts-cpu.svg", cpu);
-        put("growth.svg", growth);
         if (!results.outages().isEmpty()) {
             plots.put("failover.svg", FailOverChart.svg(results.outages()));
         }
         lifecycles().forEach((name, runs) -> put(name + ".svg", new LifecycleReport(runs).plot()));
-    }
-
-    private long mostUsualKeys() {
-        return results.runs().isEmpty() ? 0 : results.runs().getFirst().keys();
     }
 
     private void put(String file, Plot plot) {

@@ -14,9 +14,7 @@ public final class Results {
     private final List<Outage> outages = new ArrayList<>();
     private final List<ColdStart> coldStarts = new ArrayList<>();
     private final List<Lifecycle> lifecycles = new ArrayList<>();
-    private final List<RoundTripCount> roundTrips = new ArrayList<>();
     private final List<WatchLatency> watches = new ArrayList<>();
-    private final List<CallLatency> besideWrites = new ArrayList<>();
     private final List<Figure> figures = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private boolean failed;
@@ -37,16 +35,8 @@ public final class Results {
         lifecycles.add(lifecycle);
     }
 
-    public void add(RoundTripCount count) {
-        roundTrips.add(count);
-    }
-
     public void add(WatchLatency latency) {
         watches.add(latency);
-    }
-
-    public void add(CallLatency latency) {
-        besideWrites.add(latency);
     }
 
     public void add(Figure figure) {
@@ -73,7 +63,6 @@ public final class Results {
     /** Returns how many of Balsa's operations failed without an injected fault, plus the writes that it lost. */
     public long balsaFailures() {
         return balsaSum(runs, Run::system, run -> run.result().failed())
-                + balsaSum(besideWrites, CallLatency::system, CallLatency::failed)
                 + balsaSum(
                         lifecycles,
                         Lifecycle::system,
@@ -104,16 +93,8 @@ public final class Results {
         return List.copyOf(lifecycles);
     }
 
-    public List<RoundTripCount> roundTrips() {
-        return List.copyOf(roundTrips);
-    }
-
     public List<WatchLatency> watches() {
         return List.copyOf(watches);
-    }
-
-    public List<CallLatency> besideWrites() {
-        return List.copyOf(besideWrites);
     }
 
     public List<Figure> figures() {

@@ -1,10 +1,10 @@
 package io.balsa.benchmarks.slow;
 
+import io.balsa.benchmarks.light.Application;
 import io.balsa.benchmarks.light.Sample;
 import io.balsa.benchmarks.light.Sample.Outcome;
 import io.balsa.benchmarks.light.Sample.Series;
 import io.balsa.benchmarks.report.Spread;
-import io.balsa.benchmarks.store.StoreClient;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -70,7 +70,7 @@ record Analysis(Trial trial) {
             double centre = (double) step / STEPS_PER_SECOND;
             double median =
                     median(calls.stream().filter(call -> Math.abs(call.seconds() - centre) <= WINDOW_SECONDS / 2.0));
-            boolean healthy = median <= limit && median < (double) StoreClient.TIMEOUT.toMillis();
+            boolean healthy = median <= limit && median < (double) Application.TIMEOUT.toMillis();
             if (!healthy) {
                 return step == lastStep ? NEVER : (step + 1.0) / STEPS_PER_SECOND;
             }

@@ -1,11 +1,15 @@
 package io.balsa.benchmarks.slow;
 
+import io.balsa.benchmarks.client.Adapter.Leadership;
+import io.balsa.benchmarks.client.Store;
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.driver.DriverKind;
+import io.balsa.benchmarks.driver.Route;
+import io.balsa.benchmarks.light.Application;
 import io.balsa.benchmarks.light.LightLoad;
 import io.balsa.benchmarks.light.Sample;
 import io.balsa.benchmarks.load.Driver;
@@ -13,8 +17,6 @@ import io.balsa.benchmarks.load.DriverLoad;
 import io.balsa.benchmarks.load.Load;
 import io.balsa.benchmarks.load.Values;
 import io.balsa.benchmarks.load.Workload;
-import io.balsa.benchmarks.store.StoreClient;
-import io.balsa.benchmarks.store.StoreClient.Leadership;
 import io.balsa.cli.load.LoadEngine;
 import io.balsa.process.SlowDisk;
 import java.io.IOException;
@@ -37,10 +39,10 @@ final class Experiment implements AutoCloseable {
     private static final int STALL_PERCENT = 1;
     private static final long LEADER_POLL_MILLIS = 100;
     private static final Load FULL_LOAD =
-            new Load(Workload.named("put"), 256, 10_000, Duration.ZERO, Duration.ZERO, StoreClient.TIMEOUT);
+            new Load(Workload.named("put"), 256, 10_000, Duration.ZERO, Duration.ZERO, Application.TIMEOUT);
 
     /** A measured system. {@code name} and {@code setup} identify it in the report. */
-    record Subject(String name, String setup, ServerKind servers, StoreClient.Factory clients) {}
+    record Subject(String name, String setup, ServerKind servers, DriverKind driver) {}
 
     private record Measurement(List<Sample> samples, double handoverSeconds) {}
 
@@ -48,7 +50,7 @@ final class Experiment implements AutoCloseable {
     private final Fault fault;
     private final Cluster cluster;
     /** The holders of the short locks, then those of the long locks. */
-    private final List<StoreClient> clients = new ArrayList<>();
+    private final List<Application> clients = new ArrayList<>();
 
     private final LongAdder fullLoadPuts = new LongAdder();
 
@@ -65,12 +67,12 @@ final class Experiment implements AutoCloseable {
         cluster.awaitAllServing();
         startClients(SHORT_TTL);
         startClients(LONG_TTL);
-        Leadership before = StoreClient.retry(clients.getFirst()::leadership);
+        Leadership before = clients.getFirst().leadership();
         warmUp(warmUp);
         Measurement measured = measure(seconds);
-        long shortLocksLost = StoreClient.lostLocks(clients.subList(0, NODES));
-        long longLocksLost = StoreClient.lostLocks(clients.subList(NODES, clients.size()));
-        Leadership after = StoreClient.retry(clients.getFirst()::leadership);
+        long shortLocksLost = lostLocks(clients.subList(0, NODES));
+        long longLocksLost = lostLocks(clients.subList(NODES, clients.size()));
+        Leadership after = clients.getFirst().leadership();
         Counts counts = new Counts(
                 shortLocksLost,
                 longLocksLost,
@@ -87,14 +89,20 @@ final class Experiment implements AutoCloseable {
                 measured.samples());
     }
 
+    private static long lostLocks(List<Application> holders) throws Exception {
+        long lost = 0;
+        for (Application holder : holders) {
+            lost += holder.holdsLock() ? 0 : 1;
+        }
+        return lost;
+    }
+
     /** Starts one client per server, with that server as its first endpoint. */
     private void startClients(Duration lockTtl) throws Exception {
         for (int first = 0; first < NODES; first++) {
             List<Address> endpoints = new ArrayList<>(cluster.addresses());
             Collections.rotate(endpoints, -first);
-            StoreClient client = subject.clients().create(endpoints, "client-" + clients.size(), lockTtl);
-            clients.add(client);
-            client.start();
+            clients.add(Application.start(subject.driver().target(endpoints, lockTtl), "client-" + clients.size()));
         }
     }
 
@@ -103,11 +111,11 @@ final class Experiment implements AutoCloseable {
         long begin = System.nanoTime();
         for (int round = 0; round < WARM_UP_ROUNDS_MIN || System.nanoTime() - begin < duration.toNanos(); round++) {
             List<CompletableFuture<?>> calls = new ArrayList<>();
-            for (StoreClient client : clients) {
+            for (Application client : clients) {
                 calls.add(client.put());
                 calls.add(client.get());
             }
-            StoreClient.await(CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)));
+            Store.await(CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)));
         }
     }
 
@@ -162,7 +170,7 @@ final class Experiment implements AutoCloseable {
                 disks.forEach(disk -> disk.delay(Duration.ZERO, fault.flushDelay, STALL_PERCENT));
                 yield () -> disks.forEach(SlowDisk::heal);
             }
-            case FULL_LOAD -> saturate();
+            case FULL_LOAD -> saturate(leader);
         };
     }
 
@@ -171,11 +179,8 @@ final class Experiment implements AutoCloseable {
         return () -> disks.forEach(SlowDisk::heal);
     }
 
-    private Runnable saturate() throws IOException, InterruptedException {
-        Driver driver = DriverKind.BALSA_CLIENT.open(
-                DriverKind.Route.toAll(cluster.addresses()),
-                FULL_LOAD.clients(),
-                new Values(StoreClient.VALUE.length()));
+    private Runnable saturate(int leader) throws IOException, InterruptedException {
+        Driver driver = subject.driver().open(Route.toLeader(cluster.addresses(), leader), new Values(Application.VALUE_BYTES));
         LoadEngine engine =
                 new DriverLoad(driver, FULL_LOAD, 0, (client, nanos) -> fullLoadPuts.increment()).startEngine();
         return () -> {
@@ -190,7 +195,7 @@ final class Experiment implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (cluster) {
-            clients.forEach(StoreClient::close);
+            clients.forEach(Application::close);
         }
     }
 }

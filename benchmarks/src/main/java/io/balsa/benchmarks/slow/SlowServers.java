@@ -1,18 +1,15 @@
 package io.balsa.benchmarks.slow;
 
-import io.balsa.benchmarks.cluster.Address;
+import io.balsa.benchmarks.client.Protocol;
 import io.balsa.benchmarks.cluster.BalsaOptions;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
+import io.balsa.benchmarks.driver.DriverKind;
 import io.balsa.benchmarks.report.Machine;
 import io.balsa.benchmarks.slow.Experiment.Subject;
-import io.balsa.benchmarks.store.BalsaStoreClient;
-import io.balsa.benchmarks.store.EtcdStoreClient;
-import io.balsa.benchmarks.store.StoreClient;
-import io.balsa.benchmarks.store.ZooKeeperStoreClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,18 +34,12 @@ public final class SlowServers implements Callable<Integer> {
     /** The recovery target, and one window in which to observe it. */
     private static final int SECONDS_MIN = 7;
 
-    enum Store {
-        BALSA,
-        ETCD,
-        ZOOKEEPER
-    }
-
     @Option(
             names = "--systems",
             split = ",",
             defaultValue = "balsa,etcd,zookeeper",
             description = "Systems to measure.")
-    private List<Store> systems = List.of();
+    private List<Protocol> systems = List.of();
 
     @Option(
             names = "--faults",
@@ -99,7 +90,7 @@ public final class SlowServers implements Callable<Integer> {
         boolean complete = true;
         if (runs > 0) {
             String machine = String.join("; ", Machine.describe(Files.createDirectories(work)));
-            for (Store system : systems) {
+            for (Protocol system : systems) {
                 complete &= measure(system, subject(system, machine));
             }
         }
@@ -110,7 +101,7 @@ public final class SlowServers implements Callable<Integer> {
     }
 
     /** Runs all trials of a system, and returns false if one was aborted. */
-    private boolean measure(Store system, Subject subject) throws InterruptedException {
+    private boolean measure(Protocol system, Subject subject) throws InterruptedException {
         String missing = new SlowDiskServers(subject.servers(), Duration.ZERO).missing();
         if (missing != null) {
             System.err.println("SKIPPED: " + subject.name() + ": " + missing);
@@ -119,7 +110,7 @@ public final class SlowServers implements Callable<Integer> {
         boolean complete = true;
         for (int run = 1; run <= runs; run++) {
             for (Fault fault : faults) {
-                if (fault != Fault.FULL_LOAD || system == Store.BALSA) {
+                if (fault != Fault.FULL_LOAD || system == Protocol.BALSA) {
                     complete &= runTrial(subject, fault, run);
                 }
             }
@@ -146,18 +137,18 @@ public final class SlowServers implements Callable<Integer> {
         return out.resolve("runs");
     }
 
-    private Subject subject(Store system, String machine) {
+    private Subject subject(Protocol system, String machine) {
         ServerKind servers = switch (system) {
             case BALSA -> balsa.servers(List.of());
             case ETCD -> new EtcdServers(0);
             case ZOOKEEPER -> new ZooKeeperServers(zooKeeperJars, "java", "-Xmx1000m");
         };
-        StoreClient.Factory clients = switch (system) {
-            case BALSA -> BalsaStoreClient::application;
-            case ETCD -> EtcdStoreClient.at(Address::clientUrl);
-            case ZOOKEEPER -> ZooKeeperStoreClient::application;
+        DriverKind driver = switch (system) {
+            case BALSA -> DriverKind.BALSA_CLIENT;
+            case ETCD -> DriverKind.JETCD;
+            case ZOOKEEPER -> DriverKind.ZOOKEEPER;
         };
         String setup = (servers.version() + " " + servers.options(Tuning.DEFAULT)).strip() + "; " + machine;
-        return new Subject(system == Store.BALSA ? balsaName : servers.name(), setup, servers, clients);
+        return new Subject(system == Protocol.BALSA ? balsaName : servers.name(), setup, servers, driver);
     }
 }

@@ -1,10 +1,16 @@
 package io.balsa.benchmarks.watch;
 
+import io.balsa.benchmarks.client.Adapter;
+import io.balsa.benchmarks.client.Protocol;
+import io.balsa.benchmarks.client.Retry;
+import io.balsa.benchmarks.client.Store;
+import io.balsa.benchmarks.client.Store.Grant;
+import io.balsa.benchmarks.client.Store.Recipe;
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.ServerKind;
-import io.balsa.benchmarks.store.PinnedClient;
-import io.balsa.benchmarks.store.StoreClient;
+import io.balsa.benchmarks.driver.DriverKind;
+import io.balsa.benchmarks.load.Values;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Times events and handoffs on one quiet cluster. The writer and the first holder connect to the leader. */
 public final class WatchTrial {
-    private static final String KEY = "/watched";
+    private static final String KEY = "watched";
+    private static final byte[] VALUE = new Values(256).next();
     private static final int SAMPLES = 12;
 
     /** The first samples of new clients are discarded. */
@@ -33,14 +40,14 @@ public final class WatchTrial {
 
     private final Cluster cluster;
     private final ServerKind servers;
-    private final PinnedClient.Factory clients;
+    private final DriverKind driver;
     private final int leader;
     private final SplittableRandom random = new SplittableRandom(1);
 
-    public WatchTrial(Cluster cluster, ServerKind servers, PinnedClient.Factory clients) throws IOException {
+    public WatchTrial(Cluster cluster, ServerKind servers, DriverKind driver) throws IOException {
         this.cluster = cluster;
         this.servers = servers;
-        this.clients = clients;
+        this.driver = driver;
         this.leader = cluster.awaitLeader();
     }
 
@@ -52,21 +59,33 @@ public final class WatchTrial {
                 .get(isLeader ? leader : (leader + 1) % cluster.addresses().size());
     }
 
+    private Adapter connect(Address server) throws Exception {
+        return driver.target(List.of(server), Store.TTL).connect();
+    }
+
+    private boolean supports(Recipe recipe) {
+        return recipe == Recipe.LOCK || driver.protocol != Protocol.ETCD;
+    }
+
     /** Runs watched puts and some acquisitions without pauses, for JIT compilation. */
     public void warmUp(Duration time) throws Exception {
-        try (PinnedClient atLeader = clients.connect(server(true));
-                PinnedClient atFollower = clients.connect(server(false))) {
-            atLeader.watch(KEY, () -> {});
-            atFollower.watch(KEY, () -> {});
+        try (Adapter atLeader = connect(server(true));
+                Adapter atFollower = connect(server(false))) {
+            atLeader.watchKey(KEY, () -> {});
+            atFollower.watchKey(KEY, () -> {});
+            List<Callable<Grant>> acquisitions = new ArrayList<>();
+            for (Recipe recipe : List.of(Recipe.LOCK, Recipe.SEMAPHORE)) {
+                if (supports(recipe)) {
+                    acquisitions.add(atLeader.lock(recipe, recipe.name()));
+                    acquisitions.add(atFollower.lock(recipe, recipe.name()));
+                }
+            }
             for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() - end < 0; ) {
                 for (int i = 0; i < 100; i++) {
-                    atLeader.put(KEY);
+                    atLeader.putAndWait(KEY, VALUE);
                 }
-                for (PinnedClient.Resource resource : PinnedClient.Resource.values()) {
-                    if (atLeader.supports(resource)) {
-                        atLeader.acquire(resource).close();
-                        atFollower.acquire(resource).close();
-                    }
+                for (Callable<Grant> acquisition : acquisitions) {
+                    acquisition.call().release().close();
                 }
             }
         }
@@ -77,10 +96,10 @@ public final class WatchTrial {
         Address watched = server(atLeader);
         AtomicInteger events = new AtomicInteger();
         BlockingQueue<Long> lastEventNanos = new LinkedBlockingQueue<>();
-        try (PinnedClient writer = clients.connect(server(true));
-                PinnedClient watcher = clients.connect(watched)) {
+        try (Adapter writer = connect(server(true));
+                Adapter watcher = connect(watched)) {
             for (int i = 0; i < watchers; i++) {
-                watcher.watch(KEY, () -> {
+                watcher.watchKey(KEY, () -> {
                     if (events.incrementAndGet() % watchers == 0) {
                         lastEventNanos.add(System.nanoTime());
                     }
@@ -90,8 +109,8 @@ public final class WatchTrial {
             return sample(() -> {
                 pause();
                 long begin = System.nanoTime();
-                writer.put(KEY);
-                Long end = lastEventNanos.poll(StoreClient.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                writer.putAndWait(KEY, VALUE);
+                Long end = lastEventNanos.poll(Store.WAIT.toMillis(), TimeUnit.MILLISECONDS);
                 return Objects.requireNonNull(end, "a watcher received no event") - begin;
             });
         } finally {
@@ -103,7 +122,7 @@ public final class WatchTrial {
     private void awaitWatches(Address watched, int count) throws Exception {
         for (Address server : cluster.addresses()) {
             int expected = server.equals(watched) ? count : 0;
-            StoreClient.retry(() -> {
+            Retry.call(() -> {
                 double actual = servers.watches(server);
                 if (actual != expected) {
                     throw new IOException(
@@ -114,18 +133,24 @@ public final class WatchTrial {
         }
     }
 
-    /** Returns times from the start of a release until a waiter at a follower holds the resource, in milliseconds. */
-    public List<Double> handoffs(PinnedClient.Resource resource) throws Exception {
+    /** Returns times from the start of a release until a waiter at a follower holds the lock or the last permit, in milliseconds. */
+    public List<Double> handoffs(Recipe recipe) throws Exception {
+        if (!supports(recipe)) {
+            return List.of();
+        }
         ExecutorService thread = Executors.newSingleThreadExecutor();
-        try (PinnedClient holder = clients.connect(server(true));
-                PinnedClient waiter = clients.connect(server(false))) {
-            if (!holder.supports(resource)) {
-                return List.of();
+        try (Adapter holder = connect(server(true));
+                Adapter waiter = connect(server(false))) {
+            Callable<Grant> first = holder.lock(recipe, recipe.name());
+            Callable<Grant> second = waiter.lock(recipe, recipe.name());
+            List<Grant> spares = new ArrayList<>();
+            while (recipe == Recipe.SEMAPHORE && spares.size() < Store.PERMITS - 1) {
+                spares.add(first.call());
             }
-            return sample(() -> {
-                AutoCloseable held = holder.acquire(resource);
+            List<Double> millis = sample(() -> {
+                AutoCloseable held = first.call().release();
                 Future<Long> acquiredNanos = thread.submit(() -> {
-                    AutoCloseable next = waiter.acquire(resource);
+                    AutoCloseable next = second.call().release();
                     long now = System.nanoTime();
                     next.close();
                     return now;
@@ -135,6 +160,10 @@ public final class WatchTrial {
                 held.close();
                 return acquiredNanos.get() - begin;
             });
+            for (Grant spare : spares) {
+                spare.release().close();
+            }
+            return millis;
         } finally {
             thread.shutdownNow();
         }

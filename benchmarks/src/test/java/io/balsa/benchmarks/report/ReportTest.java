@@ -109,7 +109,6 @@ final class ReportTest {
                 .endsWith("</svg>\n");
         assertThat(Files.readString(directory.resolve("results/fail-over.csv")))
                 .contains("balsa,default,kill,1,80.000,120.000,9000,2");
-        assertThat(directory.resolve("results/growth.svg")).doesNotExist();
     }
 
     @Test
@@ -135,13 +134,5 @@ final class ReportTest {
                         "| Burst: failed | 30 |",
                         "**Operations failed: 6 on balsa.**",
                         "| balsa | put | 500 | 500 | 6 |");
-    }
-
-    @Test
-    void latencyBesideWritesIsAlsoGivenInFlushes() {
-        Results results = new Results();
-        results.add(new CallLatency("balsa", "put", 200, 1, 45, 30));
-        assertThat(new Report(results, "", List.of(), List.of()).markdown().replaceAll(" +", " "))
-                .containsSubsequence("Operations failed: 1 on balsa", "| balsa | put | 200 | 1 | 45.0 | 1.50 |");
     }
 }

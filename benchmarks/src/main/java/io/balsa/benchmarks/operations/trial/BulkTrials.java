@@ -2,8 +2,8 @@ package io.balsa.benchmarks.operations.trial;
 
 import static io.balsa.benchmarks.operations.trial.WrongResultException.expect;
 
+import io.balsa.benchmarks.client.Store;
 import io.balsa.benchmarks.load.Values;
-import io.balsa.benchmarks.operations.client.Store;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

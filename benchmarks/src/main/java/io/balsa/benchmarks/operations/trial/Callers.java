@@ -1,16 +1,16 @@
 package io.balsa.benchmarks.operations.trial;
 
-import io.balsa.benchmarks.driver.Outcomes;
+import io.balsa.benchmarks.client.Store;
 import io.balsa.benchmarks.load.Acks;
 import io.balsa.benchmarks.load.Driver;
 import io.balsa.benchmarks.load.DriverLoad;
 import io.balsa.benchmarks.load.Kind;
 import io.balsa.benchmarks.load.Load;
 import io.balsa.benchmarks.load.LoadResult;
+import io.balsa.benchmarks.load.Outcomes;
 import io.balsa.benchmarks.load.ThreadedDriver;
 import io.balsa.benchmarks.load.Window;
 import io.balsa.benchmarks.load.Workload;
-import io.balsa.benchmarks.operations.client.Store;
 import io.balsa.cli.load.Completion;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

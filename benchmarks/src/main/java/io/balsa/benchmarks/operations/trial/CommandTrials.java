@@ -1,7 +1,7 @@
 package io.balsa.benchmarks.operations.trial;
 
-import io.balsa.benchmarks.operations.client.Store;
-import io.balsa.benchmarks.operations.client.Store.Put;
+import io.balsa.benchmarks.client.Store;
+import io.balsa.benchmarks.client.Store.Put;
 import io.balsa.benchmarks.report.Spread;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,7 @@ final class CommandTrials {
 
     static double put(Trial trial) throws Exception {
         create(trial);
-        List<Double> millis = trial.repeat(() -> millis(trial.target().commandLine("put", trial.key(0), VALUE), ""));
+        List<Double> millis = trial.repeat(() -> millis(trial.cli().line("put", trial.key(0), VALUE), ""));
         WrongResultException.expect(
                 "a key's version", millis.size(), trial.client(0).overwrites(trial.key(0)));
         return Spread.of(millis).median();
@@ -42,13 +42,13 @@ final class CommandTrials {
     }
 
     private static double getMillis(Trial trial) throws Exception {
-        return millis(trial.target().commandLine("get", trial.key(0)), VALUE);
+        return millis(trial.cli().line("get", trial.key(0)), VALUE);
     }
 
     private static double lockMillis(Trial trial) throws Exception {
         String directory = trial.directory() + "-locks";
         double millis =
-                millis(trial.target().commandLine("lock", Store.key(directory, 0), "--", "echo", "held"), "held");
+                millis(trial.cli().line("lock", Store.key(directory, 0), "--", "echo", "held"), "held");
         WrongResultException.expect("remaining locks", 0, trial.client(0).locksHeld(directory));
         return millis;
     }

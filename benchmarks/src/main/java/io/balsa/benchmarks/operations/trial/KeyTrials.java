@@ -2,9 +2,9 @@ package io.balsa.benchmarks.operations.trial;
 
 import static io.balsa.benchmarks.operations.trial.WrongResultException.expect;
 
+import io.balsa.benchmarks.client.Store;
+import io.balsa.benchmarks.client.Store.Put;
 import io.balsa.benchmarks.load.Values;
-import io.balsa.benchmarks.operations.client.Store;
-import io.balsa.benchmarks.operations.client.Store.Put;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.balsa.benchmarks.operations.trial;
 
-import io.balsa.benchmarks.operations.client.Store;
-import io.balsa.benchmarks.operations.client.Store.Grant;
-import io.balsa.benchmarks.operations.client.Store.Recipe;
+import io.balsa.benchmarks.client.Store;
+import io.balsa.benchmarks.client.Store.Grant;
+import io.balsa.benchmarks.client.Store.Recipe;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

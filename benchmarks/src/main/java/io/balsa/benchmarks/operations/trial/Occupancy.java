@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.operations.trial;
 
-import io.balsa.benchmarks.operations.client.Store;
+import io.balsa.benchmarks.client.Store;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -1,9 +1,9 @@
 package io.balsa.benchmarks.operations.trial;
 
-import io.balsa.benchmarks.operations.client.Store;
-import io.balsa.benchmarks.operations.client.Store.Put;
-import io.balsa.benchmarks.operations.client.Store.Recipe;
-import io.balsa.benchmarks.operations.client.Target.Protocol;
+import io.balsa.benchmarks.client.Protocol;
+import io.balsa.benchmarks.client.Store;
+import io.balsa.benchmarks.client.Store.Put;
+import io.balsa.benchmarks.client.Store.Recipe;
 import io.balsa.benchmarks.report.Figure.Unit;
 import java.util.Locale;
 

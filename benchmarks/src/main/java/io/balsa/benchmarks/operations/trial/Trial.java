@@ -1,14 +1,13 @@
 package io.balsa.benchmarks.operations.trial;
 
-import io.balsa.benchmarks.operations.client.Store;
-import io.balsa.benchmarks.operations.client.Target;
+import io.balsa.benchmarks.client.Store;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
 /** The clients and settings of one round of one operation. */
-public record Trial(Target target, List<Store> clients, String directory, int size, Timing timing) {
+public record Trial(Cli cli, List<Store> clients, String directory, int size, Timing timing) {
     /**
      * The durations of a round.
      *

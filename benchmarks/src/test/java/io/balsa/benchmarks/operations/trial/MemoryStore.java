@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.operations.trial;
 
-import io.balsa.benchmarks.operations.client.Store;
+import io.balsa.benchmarks.client.Store;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +86,14 @@ final class MemoryStore implements Store {
     }
 
     @Override
+    public CompletableFuture<Long> put(String key, byte[] value) {
+        return write(() -> entries.computeIfPresent(key, (_, old) -> new Entry(value, old.overwrites + 1)))
+                .thenApply(_ -> sequence.incrementAndGet());
+    }
+
+    @Override
     public CompletableFuture<?> put(String key, byte[] value, Put kind) {
-        return write(() -> entries.computeIfPresent(key, (_, old) -> new Entry(value, old.overwrites + 1)));
+        return put(key, value);
     }
 
     @Override

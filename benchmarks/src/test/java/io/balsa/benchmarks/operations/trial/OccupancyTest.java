@@ -1,6 +1,6 @@
 package io.balsa.benchmarks.operations.trial;
 
-import static io.balsa.benchmarks.operations.client.Store.Grant.NO_TOKEN;
+import static io.balsa.benchmarks.client.Store.Grant.NO_TOKEN;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,9 @@ package io.balsa.benchmarks.operations.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.balsa.benchmarks.operations.client.Target;
+import io.balsa.benchmarks.client.Protocol;
+import io.balsa.benchmarks.client.Store;
+import io.balsa.benchmarks.client.Target;
 import io.balsa.benchmarks.operations.trial.MemoryStore.Defect;
 import java.time.Duration;
 import java.util.List;
@@ -20,8 +22,8 @@ final class OperationTest {
 
     private static double measure(Operation operation, Defect defect, String command) throws Exception {
         Trial.Timing timing = new Trial.Timing(Duration.ZERO, Duration.ofMillis(20), Duration.ofMillis(20));
-        Target target = new Target(Target.Protocol.BALSA, command, List.of("unused"), null);
-        return operation.measure(new Trial(target, List.of(new MemoryStore(defect)), "directory", SIZE, timing));
+        Cli cli = new Cli(command, new Target(Protocol.BALSA, List.of("unused"), null, Store.TTL));
+        return operation.measure(new Trial(cli, List.of(new MemoryStore(defect)), "directory", SIZE, timing));
     }
 
     @ParameterizedTest

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.operations.client;
+package io.balsa.benchmarks.client;
 
 import java.time.Duration;
 import java.util.List;
@@ -14,11 +14,11 @@ import java.util.function.IntConsumer;
  * <p>Keys and names have the form {@code directory/name}. A method throws {@link UnsupportedOperationException} for an
  * operation that the system lacks.
  */
-public interface Store extends AutoCloseable {
+public interface Store extends KeyValues {
     /** The longest wait for a lock or a response. */
     Duration WAIT = Duration.ofSeconds(60);
 
-    /** The TTL of locks and of renewed leases. */
+    /** The usual TTL of a {@link Target}, which is the default of Balsa's client. */
     Duration TTL = Duration.ofSeconds(15);
 
     /** The TTL of what must not expire during a run. */
@@ -56,9 +56,6 @@ public interface Store extends AutoCloseable {
         public static final long NO_TOKEN = -1;
     }
 
-    /** Creates the parent of keys, in a system that needs one. */
-    default void createDirectory(String directory) throws Exception {}
-
     /** Returns an action that waits for the lock. It is for one thread. */
     Callable<Grant> lock(Recipe recipe, String name) throws Exception;
 
@@ -70,9 +67,6 @@ public interface Store extends AutoCloseable {
 
     /** Overwrites a key that {@link #create} has created for this kind. */
     CompletableFuture<?> put(String key, byte[] value, Put kind);
-
-    /** Reads a value linearizably. */
-    CompletableFuture<byte[]> get(String key);
 
     /** Writes both keys if the first has been overwritten this often, and returns whether it has. */
     CompletableFuture<Boolean> transact(String first, long overwrites, String second, byte[] value);
@@ -115,9 +109,6 @@ public interface Store extends AutoCloseable {
 
     /** Deletes the keys of a directory, which {@link #key} has numbered from 0, and returns their number. */
     long deleteAll(String directory, int keys) throws Exception;
-
-    @Override
-    void close();
 
     /** Returns a key whose name is a number of six digits. */
     static String key(String directory, int number) {

@@ -1,6 +1,6 @@
-package io.balsa.benchmarks.operations.client;
+package io.balsa.benchmarks.client;
 
-import static io.balsa.benchmarks.operations.client.Store.await;
+import static io.balsa.benchmarks.client.Store.await;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -29,32 +29,51 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Uses jetcd, with one lease for all locks. It has neither semaphores nor read-write locks. */
-final class EtcdStore implements Store {
+/** Uses jetcd, with one lease for all locks and registrations. It has neither semaphores nor read-write locks. */
+final class EtcdStore implements Adapter {
     private static final int CACHE_PAGE = 20_000;
 
     private final Client client;
     private final KV kv;
-    private final long lease;
-    private final PutOption leased;
+    private final Target target;
     private final AtomicLong appended = new AtomicLong();
+    private volatile long lease;
+    private volatile PutOption leased = PutOption.DEFAULT;
     private volatile @Nullable Cmp fence;
 
-    EtcdStore(Target target) throws Exception {
+    /** Creates a client that connects on first use, and has no lease yet. */
+    EtcdStore(Target target) throws SSLException {
+        this.target = target;
         ClientBuilder builder = Client.builder()
                 .endpoints(target.urls().toArray(String[]::new))
                 .maxInboundMessageSize(Integer.MAX_VALUE); // A list is one message.
+        if (!target.hasOneServer()) {
+            builder.loadBalancerPolicy("round_robin");
+        }
         Path authority = target.authority();
         if (authority != null) {
             builder.sslContext(tls -> tls.trustManager(authority.toFile()));
         }
         client = builder.build();
         kv = client.getKVClient();
-        lease = await(client.getLeaseClient().grant(TTL.toSeconds())).getID();
-        leased = withLease(lease);
+    }
+
+    /** Grants the lease, and keeps renewing it. */
+    EtcdStore withLease() throws Exception {
+        lease = await(client.getLeaseClient().grant(target.ttl().toSeconds())).getID();
+        leased = attachedTo(lease);
         client.getLeaseClient().keepAlive(lease, Observers.observer(_ -> {}));
+        return this;
+    }
+
+    @Override
+    public CompletableFuture<Long> put(String key, byte[] value) {
+        return kv.put(bytes(key), ByteSequence.from(value))
+                .thenApply(response -> response.getHeader().getRevision());
     }
 
     /** The fencing token is the revision at which the lock was granted. */
@@ -64,7 +83,7 @@ final class EtcdStore implements Store {
             throw new UnsupportedOperationException(recipe.name());
         }
         return () -> {
-            LockResponse held = await(client.getLockClient().lock(bytes(name), lease));
+            LockResponse held = await(lockAsync(name));
             return new Grant(
                     held.getHeader().getRevision(),
                     () -> await(client.getLockClient().unlock(held.getKey())));
@@ -86,7 +105,7 @@ final class EtcdStore implements Store {
 
     private synchronized void acquireFence() throws Exception {
         if (fence == null) {
-            ByteSequence held = await(client.getLockClient().lock(bytes("fence-" + UUID.randomUUID()), lease))
+            ByteSequence held = await(lockAsync("fence-" + UUID.randomUUID()))
                     .getKey();
             fence = new Cmp(
                     held, Cmp.Op.EQUAL, CmpTarget.createRevision(read(held).getCreateRevision()));
@@ -108,18 +127,18 @@ final class EtcdStore implements Store {
             case WITH_TTL ->
                 client.getLeaseClient()
                         .grant(LONG_TTL.toSeconds())
-                        .thenCompose(granted -> kv.put(name, bytes, withLease(granted.getID())));
+                        .thenCompose(granted -> kv.put(name, bytes, attachedTo(granted.getID())));
         };
     }
 
-    private static PutOption withLease(long lease) {
+    private static PutOption attachedTo(long lease) {
         return PutOption.builder().withLeaseId(lease).build();
     }
 
     @Override
     public CompletableFuture<byte[]> get(String key) {
         return kv.get(bytes(key))
-                .thenApply(response -> response.getKvs().getFirst().getValue().getBytes());
+                .thenApply(response -> response.getKvs().isEmpty() ? new byte[0] : response.getKvs().getFirst().getValue().getBytes());
     }
 
     @Override
@@ -163,7 +182,7 @@ final class EtcdStore implements Store {
     @Override
     public void grantAndRevokeLease() throws Exception {
         await(client.getLeaseClient()
-                .revoke(await(client.getLeaseClient().grant(TTL.toSeconds())).getID()));
+                .revoke(await(client.getLeaseClient().grant(target.ttl().toSeconds())).getID()));
     }
 
     @Override
@@ -236,14 +255,76 @@ final class EtcdStore implements Store {
                 .getDeleted();
     }
 
+    /** Puts the key. Nothing restores it. */
+    @Override
+    public CompletableFuture<?> register(String key, String value) {
+        return kv.put(bytes(key), bytes(value), leased);
+    }
+
+    @Override
+    public CompletableFuture<LockResponse> lockAsync(String name) {
+        return client.getLockClient().lock(bytes(name), lease);
+    }
+
+    @Override
+    public CompletableFuture<?> campaign(String name) {
+        return client.getElectionClient().campaign(bytes(name), lease, bytes(name));
+    }
+
+    @Override
+    public Callable<Boolean> hold(String name) throws Exception {
+        ByteSequence held = await(lockAsync(name)).getKey();
+        return () -> await(kv.get(held)).getCount() > 0;
+    }
+
+    /** Only watches the directory, because jetcd has no cache. */
+    @Override
+    public LongSupplier cache(String directory) {
+        AtomicLong revision = new AtomicLong();
+        WatchOption option =
+                WatchOption.builder().isPrefix(true).withRequireLeader(true).build();
+        client.getWatchClient()
+                .watch(
+                        prefix(directory),
+                        option,
+                        response -> response.getEvents()
+                                .forEach(event -> revision.set(event.getKeyValue().getModRevision())));
+        return revision::get;
+    }
+
+    /** Opens a stream for the watch, on the client's connection. */
+    @Override
+    public void watchKey(String key, Runnable onEvent) {
+        client.getWatchClient()
+                .watch(bytes(key), response -> response.getEvents().forEach(_ -> onEvent.run()));
+    }
+
+    @Override
+    public long queueEntries(String directory) throws Exception {
+        return count(directory);
+    }
+
+    @Override
+    public long logIndex() throws Exception {
+        return await(client.getMaintenanceClient().statusMember(target.urls().getFirst()))
+                .getRaftIndex();
+    }
+
+    @Override
+    public Leadership leadership() throws Exception {
+        return new Leadership(await(kv.get(bytes("any"))).getHeader().getRaftTerm(), 0);
+    }
+
     @Override
     public void close() {
-        try (client) {
+        if (lease != 0) {
             client.getLeaseClient()
                     .revoke(lease)
                     .orTimeout(WAIT.toSeconds(), TimeUnit.SECONDS)
+                    .handle((_, _) -> true) // A fault may have let the lease expire.
                     .join();
         }
+        client.close();
     }
 
     private KeyValue read(ByteSequence key) throws Exception {

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks.driver;
+package io.balsa.benchmarks.load;
 
 import io.balsa.cli.load.Completion;
 import java.util.concurrent.CompletionStage;
