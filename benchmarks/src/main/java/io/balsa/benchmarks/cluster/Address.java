@@ -1,9 +1,9 @@
 package io.balsa.benchmarks.cluster;
 
+import io.balsa.process.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,22 +41,9 @@ public record Address(int number, Path directory, int clientPort, int peerPort, 
     /** Creates an address for each member, with ports that are currently free. */
     public static List<Address> allocate(int members, Path directory) throws IOException {
         List<Address> addresses = new ArrayList<>();
-        List<ServerSocket> held = new ArrayList<>();
-        try {
-            for (int number = 1; number <= members; number++) {
-                addresses.add(new Address(number, directory.resolve("n" + number), free(held), free(held), free(held)));
-            }
-        } finally {
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
+        for (int number = 1; number <= members; number++) {
+            addresses.add(new Address(number, directory.resolve("n" + number), Ports.free(), Ports.free(), Ports.free()));
         }
         return addresses;
-    }
-
-    private static int free(List<ServerSocket> held) throws IOException {
-        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        held.add(socket);
-        return socket.getLocalPort();
     }
 }

@@ -15,6 +15,7 @@ import io.balsa.port.http.server.HttpServer;
 import io.balsa.port.http.support.ClusterView;
 import io.balsa.port.http.support.LocalSettings;
 import io.balsa.port.watch.Watches;
+import io.balsa.process.Ports;
 import io.balsa.raft.NodeId;
 import io.balsa.report.elections.Election;
 import io.balsa.report.elections.JournalQuery;
@@ -121,7 +122,7 @@ public class HttpBenchmark {
         InstantNode node = new InstantNode();
         meters.raft().node(node::status);
         HttpServer server = new HttpServer(
-                HttpConfig.localhost(0),
+                HttpConfig.localhost(Ports.free()),
                 meters,
                 new Api(
                         new ClusterView(
