@@ -4,14 +4,17 @@ import io.balsa.raft.LogEntry;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.datadir.DataDirectory;
 import io.balsa.storage.log.CommitObserver;
+import io.balsa.storage.log.LmdbAlone;
 import io.balsa.storage.log.LmdbLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -29,9 +32,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures one synchronous commit of a batch to the log. The baseline writes as many bytes to a preallocated file, with
- * one {@code fdatasync}. Set {@code balsa.benchmarks.dir} to a directory on the disk to be measured; the default is the
- * current directory.
+ * Measures one synchronous commit of a batch to the log, with and without its write-ahead file. The baseline writes as
+ * many bytes to a preallocated file, with one {@code fdatasync}. Set {@code balsa.benchmarks.dir} to a directory on the
+ * disk to be measured; the default is the current directory.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -51,6 +54,7 @@ public class DiskBenchmark {
     private Path directory = Path.of(".");
     private @Nullable DataDirectory data;
     private @Nullable LmdbLog log;
+    private @Nullable LmdbLog lmdb;
     private @Nullable FileChannel plain;
     private List<ByteBuffer> commands = List.of();
     private ByteBuffer block = ByteBuffer.allocateDirect(0);
@@ -62,6 +66,7 @@ public class DiskBenchmark {
         directory = TemporaryDirectory.create();
         data = DataDirectory.open(directory.resolve("data"), "benchmark", new NodeId(1));
         log = LmdbLog.open(data, MAP_BYTES, CommitObserver.NONE);
+        lmdb = LmdbAlone.open(Files.createDirectory(directory.resolve("lmdb")), MAP_BYTES);
         commands = new ArrayList<>();
         for (int i = 0; i < batch; i++) {
             commands.add(Samples.encodedPut(i).asReadOnlyBuffer());
@@ -82,8 +87,9 @@ public class DiskBenchmark {
 
     @TearDown(Level.Trial)
     public void close() throws IOException {
-        if (log != null && data != null && plain != null) {
+        if (log != null && lmdb != null && data != null && plain != null) {
             log.close();
+            lmdb.close();
             data.close();
             plain.close();
         }
@@ -92,10 +98,15 @@ public class DiskBenchmark {
 
     @Benchmark
     public long logCommit() {
-        LmdbLog open = log;
-        if (open == null) {
-            throw new IllegalStateException("not open");
-        }
+        return append(Objects.requireNonNull(log));
+    }
+
+    @Benchmark
+    public long lmdbAlone() {
+        return append(Objects.requireNonNull(lmdb));
+    }
+
+    private long append(LmdbLog open) {
         List<LogEntry> entries = new ArrayList<>(batch);
         for (ByteBuffer command : commands) {
             entries.add(new LogEntry(nextIndex++, 1, command));
@@ -104,6 +115,7 @@ public class DiskBenchmark {
         if (nextIndex > KEPT_ENTRIES) {
             open.truncateBefore(nextIndex - KEPT_ENTRIES);
         }
+        open.prepare(); // Extends the file in advance, as a server does after each turn.
         return nextIndex;
     }
 
