@@ -1,4 +1,4 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.Shell;

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

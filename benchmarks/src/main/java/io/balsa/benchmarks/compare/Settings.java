@@ -1,4 +1,4 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.load.Workload;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.DiskWrites;

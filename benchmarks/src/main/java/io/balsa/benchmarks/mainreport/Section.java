@@ -1,4 +1,4 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.mainreport;
 
 import java.util.Locale;
 

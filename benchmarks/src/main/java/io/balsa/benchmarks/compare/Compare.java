@@ -1,6 +1,5 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.compare;
 
-import io.balsa.benchmarks.FailOvers.Fault;
 import io.balsa.benchmarks.client.JarClient;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.BalsaServers.Feature;
@@ -9,6 +8,7 @@ import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.cluster.Shell;
 import io.balsa.benchmarks.cluster.Tuning;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
+import io.balsa.benchmarks.compare.FailOvers.Fault;
 import io.balsa.benchmarks.driver.DriverKind;
 import io.balsa.benchmarks.load.Workload;
 import io.balsa.benchmarks.report.Comparison;
@@ -220,7 +220,7 @@ public final class Compare implements Comparison {
     }
 
     /** Returns a comparison that has yet to run. */
-    static Compare of(PrintStream console, List<String> arguments) {
+    public static Compare of(PrintStream console, List<String> arguments) {
         Compare compare = new Compare("benchmarks/run compare " + String.join(" ", arguments), console);
         new CommandLine(compare).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments.toArray(String[]::new));
         return compare;

@@ -1,4 +1,4 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.mainreport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,7 +1,8 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.mainreport;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
+import io.balsa.benchmarks.compare.Compare;
 import io.balsa.benchmarks.operations.Operations;
 import io.balsa.benchmarks.report.Comparison;
 import io.balsa.benchmarks.report.Machine;

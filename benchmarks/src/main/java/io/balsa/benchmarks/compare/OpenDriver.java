@@ -1,4 +1,4 @@
-package io.balsa.benchmarks;
+package io.balsa.benchmarks.compare;
 
 import io.balsa.benchmarks.driver.Route;
 import io.balsa.benchmarks.load.Driver;

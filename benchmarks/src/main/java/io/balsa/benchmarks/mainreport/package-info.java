@@ -1,0 +1,5 @@
+/** The main report: a fixed list of runs of {@code compare} and {@code operations}, written as one page. */
+@NullMarked
+package io.balsa.benchmarks.mainreport;
+
+import org.jspecify.annotations.NullMarked;
