@@ -32,6 +32,13 @@ enum Section {
                     + "read-write-lock:16 --warm-up 8 --seconds 2 --rounds 3",
             "operations.csv",
             ""),
+    COMMAND_LINE(
+            "Command line",
+            "The elapsed time of `balsa get` and `etcdctl get`. The ratio is above 1 where Balsa is better.",
+            Tool.OPERATIONS,
+            "--systems balsa,etcd --rows command-get --warm-up 2 --seconds 3 --rounds 3",
+            "operations.csv",
+            ""),
     CLOUD_DISKS(
             "Cloud disks",
             "Small values, with a simulated delay of 2 ms in every flush. Half of the calls of `mix` are gets.",
