@@ -105,8 +105,7 @@ final class EtcdStore implements Adapter {
 
     private synchronized void acquireFence() throws Exception {
         if (fence == null) {
-            ByteSequence held = await(lockAsync("fence-" + UUID.randomUUID()))
-                    .getKey();
+            ByteSequence held = await(lockAsync("fence-" + UUID.randomUUID())).getKey();
             fence = new Cmp(
                     held, Cmp.Op.EQUAL, CmpTarget.createRevision(read(held).getCreateRevision()));
         }
@@ -138,7 +137,9 @@ final class EtcdStore implements Adapter {
     @Override
     public CompletableFuture<byte[]> get(String key) {
         return kv.get(bytes(key))
-                .thenApply(response -> response.getKvs().isEmpty() ? new byte[0] : response.getKvs().getFirst().getValue().getBytes());
+                .thenApply(response -> response.getKvs().isEmpty()
+                        ? new byte[0]
+                        : response.getKvs().getFirst().getValue().getBytes());
     }
 
     @Override
@@ -182,7 +183,8 @@ final class EtcdStore implements Adapter {
     @Override
     public void grantAndRevokeLease() throws Exception {
         await(client.getLeaseClient()
-                .revoke(await(client.getLeaseClient().grant(target.ttl().toSeconds())).getID()));
+                .revoke(await(client.getLeaseClient().grant(target.ttl().toSeconds()))
+                        .getID()));
     }
 
     @Override
@@ -288,7 +290,8 @@ final class EtcdStore implements Adapter {
                         prefix(directory),
                         option,
                         response -> response.getEvents()
-                                .forEach(event -> revision.set(event.getKeyValue().getModRevision())));
+                                .forEach(event ->
+                                        revision.set(event.getKeyValue().getModRevision())));
         return revision::get;
     }
 

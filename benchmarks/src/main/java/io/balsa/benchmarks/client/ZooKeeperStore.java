@@ -79,7 +79,10 @@ final class ZooKeeperStore extends ZooKeeperKeys implements Adapter {
                 .ensembleTracker(!target.hasOneServer())
                 .sessionTimeoutMs(Math.toIntExact(target.ttl().toMillis()))
                 .connectionTimeoutMs(Math.toIntExact(Math.min(target.ttl().toMillis(), TTL.toMillis())))
-                .retryPolicy(target.hasOneServer() ? new RetryOneTime(1) : new ExponentialBackoffRetry(BACKOFF_MILLIS, RETRIES))
+                .retryPolicy(
+                        target.hasOneServer()
+                                ? new RetryOneTime(1)
+                                : new ExponentialBackoffRetry(BACKOFF_MILLIS, RETRIES))
                 .zkClientConfig(config)
                 .build();
         client.start();
@@ -132,11 +135,12 @@ final class ZooKeeperStore extends ZooKeeperKeys implements Adapter {
         if (kind == Put.FENCED) {
             acquireFence();
         }
-        session().create(
-                path(key),
-                value,
-                Ids.OPEN_ACL_UNSAFE,
-                kind == Put.LEASED ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT);
+        session()
+                .create(
+                        path(key),
+                        value,
+                        Ids.OPEN_ACL_UNSAFE,
+                        kind == Put.LEASED ? CreateMode.EPHEMERAL : CreateMode.PERSISTENT);
     }
 
     private synchronized void acquireFence() throws Exception {
@@ -185,7 +189,8 @@ final class ZooKeeperStore extends ZooKeeperKeys implements Adapter {
     public void incrementByCas(String key) throws Exception {
         while (true) {
             Stat stat = new Stat();
-            long next = Long.parseLong(new String(session().getData(path(key), false, stat), StandardCharsets.UTF_8)) + 1;
+            long next =
+                    Long.parseLong(new String(session().getData(path(key), false, stat), StandardCharsets.UTF_8)) + 1;
             try {
                 session().setData(path(key), Long.toString(next).getBytes(StandardCharsets.UTF_8), stat.getVersion());
                 return;
@@ -226,10 +231,11 @@ final class ZooKeeperStore extends ZooKeeperKeys implements Adapter {
 
     @Override
     public AutoCloseable watch(String directory, IntConsumer events) throws Exception {
-        session().addWatch(
-                path(directory),
-                event -> events.accept(event.getType() == Watcher.Event.EventType.NodeCreated ? 1 : 0),
-                AddWatchMode.PERSISTENT_RECURSIVE);
+        session()
+                .addWatch(
+                        path(directory),
+                        event -> events.accept(event.getType() == Watcher.Event.EventType.NodeCreated ? 1 : 0),
+                        AddWatchMode.PERSISTENT_RECURSIVE);
         return () -> session().removeAllWatches(path(directory), Watcher.WatcherType.Any, false);
     }
 
@@ -314,8 +320,10 @@ final class ZooKeeperStore extends ZooKeeperKeys implements Adapter {
         CuratorCache cache = CuratorCache.build(client, path(directory));
         cache.start();
         opened.add(cache);
-        return () ->
-                cache.stream().mapToLong(node -> node.getStat().getMzxid()).max().orElse(0);
+        return () -> cache.stream()
+                .mapToLong(node -> node.getStat().getMzxid())
+                .max()
+                .orElse(0);
     }
 
     /** Opens a session for the watch. Unlike those of the other systems, its events have no value. */
@@ -389,6 +397,7 @@ final class ZooKeeperStore extends ZooKeeperKeys implements Adapter {
     }
 
     private CompletableFuture<Boolean> multi(List<Op> operations) {
-        return call((session, result) -> session.multi(operations, (code, _, _, _) -> complete(result, code, true), null));
+        return call(
+                (session, result) -> session.multi(operations, (code, _, _, _) -> complete(result, code, true), null));
     }
 }

@@ -42,7 +42,8 @@ public record Address(int number, Path directory, int clientPort, int peerPort, 
     public static List<Address> allocate(int members, Path directory) throws IOException {
         List<Address> addresses = new ArrayList<>();
         for (int number = 1; number <= members; number++) {
-            addresses.add(new Address(number, directory.resolve("n" + number), Ports.free(), Ports.free(), Ports.free()));
+            addresses.add(
+                    new Address(number, directory.resolve("n" + number), Ports.free(), Ports.free(), Ports.free()));
         }
         return addresses;
     }

@@ -39,8 +39,7 @@ public final class Cluster implements AutoCloseable {
         return launch(kind, size, Tuning.DEFAULT, parent, List.of("nice", "-n", "10"));
     }
 
-    private static Cluster launch(
-            ServerKind kind, int size, Tuning tuning, Path parent, List<String> wrapper)
+    private static Cluster launch(ServerKind kind, int size, Tuning tuning, Path parent, List<String> wrapper)
             throws IOException {
         Files.createDirectories(parent);
         Cluster cluster = new Cluster(kind, Files.createTempDirectory(parent.toAbsolutePath(), kind.name() + "-"));

@@ -58,11 +58,7 @@ public final class Compare implements Comparison {
                     + " balsa-follower: writes forwarded by one follower.")
     private List<String> systemNames = List.of();
 
-    @Option(
-            names = "--workloads",
-            split = ",",
-            defaultValue = "put,get,mix,put-16k",
-            description = "Workloads to run.")
+    @Option(names = "--workloads", split = ",", defaultValue = "put,get,mix,put-16k", description = "Workloads to run.")
     private List<String> workloadNames = List.of();
 
     @Option(
@@ -410,8 +406,7 @@ public final class Compare implements Comparison {
             case "balsa-other-etcd-light" ->
                 new MeasuredSystem(name, otherBalsa(name).with(Feature.ETCD_PORT), DriverKind.LIGHT_GRPC_ON_BALSA);
             case "balsa-other" -> new MeasuredSystem(name, otherBalsa(name), DriverKind.BALSA_CLIENT);
-            case "balsa-release" ->
-                new MeasuredSystem(name, otherBalsa(name), new JarClient(otherBalsaJar));
+            case "balsa-release" -> new MeasuredSystem(name, otherBalsa(name), new JarClient(otherBalsaJar));
             case "balsa-follower" ->
                 new MeasuredSystem(name, balsa(name, balsaJar, balsaJavaOptions), DriverKind.BALSA_FOLLOWER);
             case "balsa-wrk" -> new MeasuredSystem(name, balsa, DriverKind.BALSA_CLIENT, true, null);

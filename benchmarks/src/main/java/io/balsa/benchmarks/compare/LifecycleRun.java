@@ -76,7 +76,8 @@ final class LifecycleRun {
         Lifecycle.Burst first = burst();
         cluster.kill(cluster.awaitLeader());
         awaitServing(cluster.awaitLeader());
-        return new Lifecycle(system.name(), Lifecycles.NAME, round, cluster.coldStart().toNanos() / 1e9, light, first, burst());
+        return new Lifecycle(
+                system.name(), Lifecycles.NAME, round, cluster.coldStart().toNanos() / 1e9, light, first, burst());
     }
 
     private void prepare() throws IOException, InterruptedException {
@@ -178,7 +179,6 @@ final class LifecycleRun {
 
     private Driver openDriver() throws IOException, InterruptedException {
         return system.open(
-                Route.toLeader(cluster.addresses(), cluster.awaitLeader()),
-new Values(settings.valueBytes()));
+                Route.toLeader(cluster.addresses(), cluster.awaitLeader()), new Values(settings.valueBytes()));
     }
 }

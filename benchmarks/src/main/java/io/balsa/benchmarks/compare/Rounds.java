@@ -191,13 +191,7 @@ final class Rounds {
     }
 
     private boolean one(
-            OpenDriver open,
-            Cluster cluster,
-            int round,
-            Workload workload,
-            int clients,
-            double rate,
-            Duration settle)
+            OpenDriver open, Cluster cluster, int round, Workload workload, int clients, double rate, Duration settle)
             throws IOException, InterruptedException {
         if (settings.outOfTime()) {
             return false;
@@ -205,7 +199,12 @@ final class Rounds {
         MeasuredSystem system = open.system;
         Duration warmUp = settings.warmUp().plus(settle);
         Load load = new Load(
-                workload, clients, workload.keysOf(settings.keys()), warmUp, settings.measured(), Settings.OPERATION_TIMEOUT);
+                workload,
+                clients,
+                workload.keysOf(settings.keys()),
+                warmUp,
+                settings.measured(),
+                Settings.OPERATION_TIMEOUT);
         int valueBytes = workload.valueBytesOr(settings.valueBytes());
         Probe probe = new Probe(cluster);
         LoadResult result;

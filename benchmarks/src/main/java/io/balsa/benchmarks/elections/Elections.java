@@ -167,8 +167,8 @@ public final class Elections implements Callable<Integer> {
             out.println(algorithm.description() + ": " + scenario.description());
             out.print(recording);
         } else {
-            String command = "benchmarks/run elections --algorithm " + algorithm + " --scenario " + scenario + " --seed "
-                    + number + (size == 5 ? "" : " --nodes " + size);
+            String command = "benchmarks/run elections --algorithm " + algorithm + " --scenario " + scenario
+                    + " --seed " + number + (size == 5 ? "" : " --nodes " + size);
             String title = algorithm.description() + ": " + scenario.description();
             Files.writeString(svg, new Picture(title, command, size, recording).svg());
         }

@@ -38,8 +38,7 @@ public final class ClientProcess implements AutoCloseable {
     private final Process process;
 
     /** Starts the process. The classes in {@code clientJar} replace those of this build. */
-    ClientProcess(Target target, @Nullable Path clientJar, Hold hold, int count)
-            throws IOException {
+    ClientProcess(Target target, @Nullable Path clientJar, Hold hold, int count) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(hold.name(), Integer.toString(count)));
         arguments.addAll(target.arguments());
         process = ChildJvm.start(List.of("-Xmx512m"), clientJar, ClientProcess.class, arguments);
@@ -48,7 +47,10 @@ public final class ClientProcess implements AutoCloseable {
     /** Runs the process, which exits at the end of its input. The arguments are the hold, count and target. */
     public static void main(String[] arguments) {
         try {
-            serve(Hold.valueOf(arguments[0]), Integer.parseInt(arguments[1]), Target.parse(List.of(arguments).subList(2, arguments.length)));
+            serve(
+                    Hold.valueOf(arguments[0]),
+                    Integer.parseInt(arguments[1]),
+                    Target.parse(List.of(arguments).subList(2, arguments.length)));
         } catch (Exception | LinkageError failure) { // The client libraries declare Exception.
             System.err.println("the client has failed: " + failure);
         }

@@ -133,7 +133,8 @@ public final class HoldLoad implements Callable<Integer> {
         if (holder != null) {
             hold.take(holder, count).get(HoldTrial.WAIT_MAX.toSeconds(), TimeUnit.SECONDS);
         }
-        try (ClientProcess client = new ClientProcess(system.target(servers, Store.TTL), clientJar(system), hold, count)) {
+        try (ClientProcess client =
+                new ClientProcess(system.target(servers, Store.TTL), clientJar(system), hold, count)) {
             HoldTrial trial = new HoldTrial(
                     cluster,
                     observer,

@@ -7,7 +7,9 @@ public final class Keys {
     public static final String PREFIX = "bench-";
     /** The exclusive upper bound of the numbered keys: the successor of {@link #PREFIX} in byte order. */
     public static final String END = "bench.";
+
     public static final int DIGITS = 12;
+
     private Keys() {}
 
     public static String text(long key) {

@@ -38,7 +38,8 @@ public final class Generator {
                 List.of("-Xms1g", "-Xmx1g", "-XX:+UseParallelGC", "--enable-native-access=ALL-UNNAMED"),
                 clientJar,
                 Generator.class,
-                Stream.concat(cli.target().arguments().stream(), Stream.of(cli.executable())).toList());
+                Stream.concat(cli.target().arguments().stream(), Stream.of(cli.executable()))
+                        .toList());
     }
 
     /** Lets a started process measure one round, and returns the result. Throws if a call or a check fails. */

@@ -35,7 +35,8 @@ final class Series implements AutoCloseable {
         Cluster cluster = Cluster.start(system.servers(), NODES, Tuning.DEFAULT, work);
         clusters.add(cluster);
         cluster.awaitAllServing();
-        started.add(new Started(system, Generator.start(new Cli(system.command(), system.target(cluster)), system.clientJar())));
+        started.add(new Started(
+                system, Generator.start(new Cli(system.command(), system.target(cluster)), system.clientJar())));
     }
 
     /** Runs a row without recording it. etcd gets half the time, because only its client has code to compile. */

@@ -229,8 +229,14 @@ public final class Report {
         results.cases().forEach((of, rounds) -> {
             if (of.workload().equals("put") && of.offeredPerSecond() == 0) {
                 String name = of.nodes() == 3 ? of.system() : of.system() + ", " + of.nodes() + " nodes";
-                rate.add(name, of.clients(), Results.spread(rounds, run -> run.result().donePerSecond()));
-                tail.add(name, of.clients(), Results.spread(rounds, run -> run.result().latencies().p99()));
+                rate.add(
+                        name,
+                        of.clients(),
+                        Results.spread(rounds, run -> run.result().donePerSecond()));
+                tail.add(
+                        name,
+                        of.clients(),
+                        Results.spread(rounds, run -> run.result().latencies().p99()));
                 cpu.add(name, of.clients(), Results.spread(rounds, Run::serverCpuPer10k));
             }
         });

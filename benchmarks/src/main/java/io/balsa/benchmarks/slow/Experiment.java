@@ -180,7 +180,8 @@ final class Experiment implements AutoCloseable {
     }
 
     private Runnable saturate(int leader) throws IOException, InterruptedException {
-        Driver driver = subject.driver().open(Route.toLeader(cluster.addresses(), leader), new Values(Application.VALUE_BYTES));
+        Driver driver =
+                subject.driver().open(Route.toLeader(cluster.addresses(), leader), new Values(Application.VALUE_BYTES));
         LoadEngine engine =
                 new DriverLoad(driver, FULL_LOAD, 0, (client, nanos) -> fullLoadPuts.increment()).startEngine();
         return () -> {

@@ -53,10 +53,7 @@ final class CompareTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "--flush-delay-ms=-1, must not be negative",
-        "--rates-only, requires --rates"
-    })
+    @CsvSource({"--flush-delay-ms=-1, must not be negative", "--rates-only, requires --rates"})
     void rejectsIncompleteOrInvalidOptions(String option, String message) {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         assertThat(Compare.execute(new PrintStream(output, true, UTF_8), option))

@@ -103,7 +103,12 @@ final class ReportTest {
         new Report(results, "benchmarks/run compare --x", List.of("CPU: fast"), List.of("balsa 1")).write(directory);
         String markdown = Files.readString(directory.resolve("RESULTS.md"));
         assertThat(markdown)
-                .contains("benchmarks/run compare --x", "- CPU: fast", "- balsa 1", "- SKIPPED: etcd", "results/puts.svg");
+                .contains(
+                        "benchmarks/run compare --x",
+                        "- CPU: fast",
+                        "- balsa 1",
+                        "- SKIPPED: etcd",
+                        "results/puts.svg");
         assertThat(Files.readString(directory.resolve("results/puts.svg")))
                 .startsWith("<svg")
                 .endsWith("</svg>\n");

@@ -47,8 +47,7 @@ final class CommandTrials {
 
     private static double lockMillis(Trial trial) throws Exception {
         String directory = trial.directory() + "-locks";
-        double millis =
-                millis(trial.cli().line("lock", Store.key(directory, 0), "--", "echo", "held"), "held");
+        double millis = millis(trial.cli().line("lock", Store.key(directory, 0), "--", "echo", "held"), "held");
         WrongResultException.expect("remaining locks", 0, trial.client(0).locksHeld(directory));
         return millis;
     }
