@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.operations;
 
+import io.balsa.benchmarks.client.Protocol;
 import io.balsa.benchmarks.cluster.BalsaOptions;
 import io.balsa.benchmarks.cluster.BalsaServers;
 import io.balsa.benchmarks.cluster.Certificates;
@@ -10,7 +11,6 @@ import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.cluster.Shell;
 import io.balsa.benchmarks.cluster.SlowDiskServers;
 import io.balsa.benchmarks.cluster.ZooKeeperServers;
-import io.balsa.benchmarks.operations.client.Target.Protocol;
 import io.balsa.benchmarks.operations.trial.Operation.Scale;
 import io.balsa.benchmarks.report.Comparison;
 import io.balsa.benchmarks.report.Machine;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
                 "Measures locks, transactions and other operations on local three-node clusters. Exits with 1 if a"
                         + " system is missing, a call fails, or a result is wrong.")
 public final class Operations implements Comparison {
-    static final String PROGRAM = "benchmarks/operations";
+    static final String PROGRAM = "benchmarks/run operations";
 
     private static final long ETCD_QUOTA_BYTES = 8_000_000_000L;
 

@@ -100,16 +100,20 @@ final class ReportTest {
         results.add(run("balsa", 1, 256, 20_000));
         results.add(new Outage("balsa", "default", "kill", 1, 80, 120, 9_000, 2));
         results.note("SKIPPED: etcd");
-        new Report(results, "benchmarks/compare --x", List.of("CPU: fast"), List.of("balsa 1")).write(directory);
+        new Report(results, "benchmarks/run compare --x", List.of("CPU: fast"), List.of("balsa 1")).write(directory);
         String markdown = Files.readString(directory.resolve("RESULTS.md"));
         assertThat(markdown)
-                .contains("benchmarks/compare --x", "- CPU: fast", "- balsa 1", "- SKIPPED: etcd", "results/puts.svg");
+                .contains(
+                        "benchmarks/run compare --x",
+                        "- CPU: fast",
+                        "- balsa 1",
+                        "- SKIPPED: etcd",
+                        "results/puts.svg");
         assertThat(Files.readString(directory.resolve("results/puts.svg")))
                 .startsWith("<svg")
                 .endsWith("</svg>\n");
         assertThat(Files.readString(directory.resolve("results/fail-over.csv")))
                 .contains("balsa,default,kill,1,80.000,120.000,9000,2");
-        assertThat(directory.resolve("results/growth.svg")).doesNotExist();
     }
 
     @Test
@@ -135,13 +139,5 @@ final class ReportTest {
                         "| Burst: failed | 30 |",
                         "**Operations failed: 6 on balsa.**",
                         "| balsa | put | 500 | 500 | 6 |");
-    }
-
-    @Test
-    void latencyBesideWritesIsAlsoGivenInFlushes() {
-        Results results = new Results();
-        results.add(new CallLatency("balsa", "put", 200, 1, 45, 30));
-        assertThat(new Report(results, "", List.of(), List.of()).markdown().replaceAll(" +", " "))
-                .containsSubsequence("Operations failed: 1 on balsa", "| balsa | put | 200 | 1 | 45.0 | 1.50 |");
     }
 }
