@@ -1,26 +1,27 @@
 # shellcheck shell=bash
 # Runs and stops steps. Sourced by .ci/run, which defines the sets.
-# A run keeps its logs in $CI_RESULTS. Each result is appended to a ledger, as "STEP OUTCOME SECONDS COMMIT LOG".
+# A run keeps its logs in $CI_RESULTS, and uses no result of an earlier run.
 
 source .ci/lib/summary.bash
 
 STOP_TIMEOUT_SECONDS=30
 planned=() started=() failed=()
+declare -A seconds
 step_pid=
 
 usage() {
   cat <<'HELP'
 Usage: .ci/run                 run the default set, and stop at the first failure
-       .ci/run release         run the release steps that have not yet passed for this version, then the default set
-       .ci/run STEP...         run these steps; their results count for a release
-       .ci/run --long STEP...  run their long forms, with a new seed and limits on timing; the results do not count
+       .ci/run release         run the default set and the release steps on one commit, and report every failure
+       .ci/run STEP...         run these steps, for example those that have failed
+       .ci/run --long STEP...  run their long forms, with a new seed and limits on timing
        .ci/run --list          list the default, release and manual steps
 
 Needs Debian, JDK 25, Maven 3.10, Node.js 26, git and micromamba. As root, each step installs the other packages that it needs.
-CI_SEED replaces the seed. CI_OMIT lists steps that this machine cannot run, separated by spaces.
-Logs and results are kept in target/ci.
+CI_SEED replaces the seed. Logs are kept in target/ci. docs/internals/testing.md says which step to run for which change.
 
-Exit codes: 0 passed; 1 a step failed, or skipped a check that is not in .ci/allowed-skips; 2 invalid arguments
+Exit codes: 0 passed; 1 a step failed, or skipped a check that is not in .ci/allowed-skips; 2 invalid arguments, or a release
+run with uncommitted changes
 HELP
 }
 
@@ -45,9 +46,7 @@ stop_step() {
 }
 
 run_step() {
-  local log=$CI_RESULTS/$1.log start=$SECONDS outcome=passed commit
-  commit=$(git describe --always --dirty --exclude '*')
-  echo "$1 unfinished 0 $commit ${log#"$PWD"/}" >>"$ledger"
+  local log=$CI_RESULTS/$1.log start=$SECONDS outcome=passed
   printf '\n== %s (started at %d s)\n' "$1" "$start"
   started+=("$1")
   : >"$log"
@@ -62,7 +61,7 @@ run_step() {
   wait $! || true
   stop_step
   check_skips "$1" >>"$log" || outcome=FAILED
-  echo "$1 $outcome $((SECONDS - start)) $commit ${log#"$PWD"/}" >>"$ledger"
+  seconds[$1]=$((SECONDS - start))
   [[ $outcome == passed ]] || failed+=("$1")
 }
 
@@ -84,7 +83,7 @@ plan() {
     --help | -h) usage && exit ;;
     --list) list_set default "${DEFAULT[@]}" && list_set release "${RELEASE[@]}" && list_set manual "${MANUAL[@]}" && exit ;;
     '') CI_SET=default planned=("${DEFAULT[@]}") ;;
-    release) CI_SET=release planned=("${RELEASE[@]}" "${DEFAULT[@]}") ;;
+    release) CI_SET=release planned=("${DEFAULT[@]}" "${RELEASE[@]}") ;;
     '--long '*) CI_SET=long planned=("${@:2}") ;;
     *) CI_SET=steps planned=("$@") ;;
   esac
@@ -94,15 +93,18 @@ plan() {
       exit 2
     fi
   done
+  if [[ $CI_SET == release && -n $(git status --porcelain) ]]; then
+    echo ".ci/run: a release run checks one commit; commit or remove the changes that git status lists" >&2
+    exit 2
+  fi
 }
 
 main() {
   local name seed=1
   plan "$@"
-  ledger=target/ci/results-$(sed -n 's|^  <version>\(.*\)</version>|\1|p' pom.xml)
-  [[ $CI_SET != long ]] || ledger+=-long seed=$((SRANDOM << 16))
+  commit=$(current_commit)
+  [[ $CI_SET != long ]] || seed=$((SRANDOM << 16))
   mkdir -p target/ci
-  touch "$ledger"
   CI_RESULTS=$(mktemp -d "$PWD/target/ci/$(date +%Y%m%d-%H%M%S)-XXX")
   export CI_RESULTS CI_SET CI_SEED=${CI_SEED:-$seed}
   bash -c 'source .ci/lib/step.bash && need ps procps'
@@ -112,11 +114,7 @@ main() {
   trap 'exit 143' TERM
 
   for name in "${planned[@]}"; do
-    if [[ " ${CI_OMIT:-} " == *" $name "* ]]; then
-      printf '%s: the whole step\n    allowed: it is listed in CI_OMIT\n' "$name" >>"$CI_RESULTS/skips"
-      continue
-    fi
-    [[ $CI_SET == release && " ${RELEASE[*]} " == *" $name "* && $(last_result "$name") == passed* ]] || run_step "$name"
+    run_step "$name"
     [[ ${#failed[@]} == 0 || $CI_SET != default ]] || break
   done
 }

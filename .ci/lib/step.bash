@@ -13,8 +13,6 @@ PATH=$PATH:/usr/sbin:/sbin
 # For short-lived JVMs, in which the optimizing compiler costs more CPU time than it saves.
 SHORT_RUN_JAVA_OPTS='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 
-PROCESS_TESTS='io/balsa/process/*Test.java,io/balsa/advice/*Test.java'
-
 trap '((BASH_SUBSHELL > 0)) || echo "FAILED: ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND" >&2' ERR
 
 skip() { echo "SKIPPED: $*"; }

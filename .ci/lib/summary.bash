@@ -22,21 +22,24 @@ print_maven_results() {
   done
 }
 
-# last_result STEP: prints the outcome, duration and commit of its latest run.
-last_result() { awk -v step="$1" 'BEGIN { last = "not-run 0 -" } $1 == step { last = $2 " " $3 " " $4 } END { print last }' "$ledger"; }
+current_commit() { git describe --always --dirty --exclude '*'; }
 
 print_results() {
-  local name outcome seconds commit total=0
-  printf '\n== Last results, from %s (this run: CI_SEED=%s)\n' "$ledger" "$CI_SEED"
+  local name outcome
+  printf '\n== Results at %s, with CI_SEED=%s\n' "$commit" "$CI_SEED"
   for name in "${planned[@]}"; do
-    read -r outcome seconds commit < <(last_result "$name")
-    [[ $outcome == not-run || " ${started[*]} " == *" $name "* ]] || outcome+=" earlier"
-    printf '%7s s  %-18s %s at %s\n' "$seconds" "$name" "$outcome" "$commit"
-    # A step that fails and then passes without a change is flaky, which must not go unnoticed.
-    [[ $outcome != passed* ]] || sed -n "s/^$name FAILED [0-9]* $commit /           It also failed at this commit; see /p" "$ledger"
-    total=$((total + seconds))
+    outcome='not run'
+    [[ " ${started[*]} " != *" $name "* ]] || outcome=passed
+    [[ " ${failed[*]} " != *" $name "* ]] || outcome=FAILED
+    printf '%7s s  %-18s %s\n' "${seconds[$name]:--}" "$name" "$outcome"
   done
-  printf '%7s s  in total\n' "$total"
+}
+
+print_repeat_command() {
+  local command=.ci/run
+  [[ $CI_SET != long ]] || command+=' --long'
+  [[ $CI_SET != long && $CI_SEED == 1 ]] || command="CI_SEED=$CI_SEED $command"
+  echo "Repeat only the failed steps with: $command ${failed[*]}"
 }
 
 # allowed_because "STEP: MESSAGE": prints the allowlist's reason, or fails if the skip is not listed.
@@ -70,6 +73,7 @@ check_skips() {
 summarize() {
   local name cause causes=()
   (($1 == 0)) || causes+=("the run was interrupted (exit code $1)")
+  [[ $CI_SET != release || $(current_commit) == "$commit" ]] || causes+=("the checkout changed from $commit to $(current_commit)")
   print_slowest_classes
   print_maven_results "${started[@]}"
   print_results
@@ -83,6 +87,7 @@ summarize() {
   echo
   [[ ! -s $CI_RESULTS/test-classes ]] || awk '{ tests += $4; failures += $5; errors += $6; skipped += $7 }
     END { printf "Tests run: %d, Failures: %d, Errors: %d, Skipped: %d\n", tests, failures, errors, skipped }' "$CI_RESULTS/test-classes"
+  ((${#failed[@]} == 0)) || print_repeat_command
   if ((${#causes[@]} > 0)); then
     echo "CI FAILED after $SECONDS s:"
     printf '  %s\n' "${causes[@]}"

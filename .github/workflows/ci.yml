@@ -16,15 +16,11 @@ on:
 permissions:
   contents: read
 
-env:
-  # This step needs cgroup v1, which hosted runners do not have.
-  CI_OMIT: kubernetes
-
 jobs:
   # A push or a pull request has no inputs, so it runs the default set.
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 210 # The release set has a budget of 150 minutes, without downloads.
+    timeout-minutes: 180 # The release set has a budget of 90 minutes, without downloads. Some long forms take longer.
     container:
       image: node:26-bookworm
       # The steps mount loop devices and create network namespaces. Podman's store in /tmp must not be on overlayfs.

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three servers fill their disks at the same time. Too slow for Maven's tiers: {@code .ci/run --long endurance} runs it. */
+/** Three servers fill their disks at the same time. Too slow for Maven's tiers: {@code .ci/run --long damage} runs it. */
 @Tag("on-demand")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs tmpfs")
 final class FullClusterTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More cases like {@link FullDiskTest}. Too slow for Maven's tiers: {@code .ci/run --long endurance} runs them. */
+/** More cases like {@link FullDiskTest}. Too slow for Maven's tiers: {@code .ci/run --long damage} runs them. */
 @Tag("on-demand")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs tmpfs")
 final class FullServerTest {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Fills, frees, kills and damages three servers on small disks for {@code -Dbalsa.minutes}. The seed determines each round's
- * load and fault, but not the timing. {@code .ci/run endurance} runs it.
+ * load and fault, but not the timing. {@code .ci/run damage} runs it.
  */
 @Tag("on-demand")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs tmpfs")
