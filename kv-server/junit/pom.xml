@@ -26,7 +26,7 @@
       <artifactId>balsa-embedded</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Ports and TcpProxy are copied into this jar. -->
+    <!-- Ports, PortRange and TcpProxy are copied into this jar. -->
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>balsa-test-support</artifactId>
@@ -83,7 +83,7 @@
             </goals>
             <configuration>
               <includeArtifactIds>balsa-test-support</includeArtifactIds>
-              <includes>io/balsa/process/TcpProxy*.class,io/balsa/process/Ports.class</includes>
+              <includes>io/balsa/process/TcpProxy*.class,io/balsa/process/Port*.class</includes>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
               <overWriteReleases>true</overWriteReleases>
               <overWriteSnapshots>true</overWriteSnapshots>

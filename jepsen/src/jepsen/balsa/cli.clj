@@ -13,7 +13,8 @@
             [jepsen.balsa.obstacles :as obstacles]
             [jepsen.balsa.progress :as progress]
             [jepsen.balsa.serve :as serve]
-            [jepsen.balsa.tests :as tests]))
+            [jepsen.balsa.tests :as tests])
+  (:import (io.balsa.process PortRange)))
 
 (defn- names
   "Returns the keys of a map as a sorted, comma-separated string."
@@ -64,6 +65,8 @@
     :validate [#(and (.isAbsolute (io/file %)) (.isFile (io/file %))) "must be the absolute path of a file"]]
    [nil "--released-client FILE" "Run the applications of every second node with the Java client in this jar"
     :validate [#(and (.isAbsolute (io/file %)) (.isFile (io/file %))) "must be the absolute path of a file"]]
+   [nil "--ports FIRST-LAST" "Ports for servers and proxies, at least 50 (default: BALSA_TEST_PORTS, or 20000-31999)"
+    :parse-fn #(PortRange/parse %)]
    [nil "--seed N" "Seed for generating operations and faults (default: random)"
     :parse-fn parse-long :validate [some? "must be an integer"]]
    [nil "--only TEXTS" "Run only the controls whose name contains one of these comma-separated strings"
@@ -142,6 +145,8 @@
   "Runs the command in the arguments, and returns the exit code."
   [args]
   (let [{[command dir :as arguments] :arguments, :keys [errors summary options]} (tools/parse-opts args options)]
+    (when-let [ports (:ports options)]
+      (System/setProperty PortRange/SETTING (str ports)))
     (cond
       (:help options) (do (println (usage summary)) 0)
       errors (do (run! println errors) 2)

@@ -17,6 +17,7 @@
             [jepsen.balsa.history :as history]
             [jepsen.balsa.java-client :as java-client]
             [jepsen.balsa.kv :as kv]
+            [jepsen.balsa.launch :as launch]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.nemesis.damage]
             [jepsen.balsa.nemesis.disks]
@@ -243,5 +244,6 @@
       (finally
         (db/teardown! test)
         (run! balancer/close! (vals (:relays test)))
+        (launch/release-ports!)
         (.removeShutdownHook (Runtime/getRuntime) teardown)
         (db/delete! (io/file dir "data"))))))

@@ -36,6 +36,12 @@
     (swap! kv/real-addresses assoc (subs url (count "http://")) address)
     ["--advertise-http" url]))
 
+(defn release-ports!
+  "Frees the ports of a finished run for the next one, and forgets which of them were advertised."
+  []
+  (reset! kv/real-addresses {})
+  (Ports/releaseAll))
+
 (defn- authentication!
   "Writes the test's operator token to a file, and returns the arguments that enable authentication. Returns nil if the test
   has no token."

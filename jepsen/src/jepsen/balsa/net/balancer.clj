@@ -1,7 +1,8 @@
 (ns jepsen.balsa.net.balancer
   "A TCP load balancer between clients and servers. Connections are assigned round-robin, skipping any server that does not
   accept the connection. There are no health checks."
-  (:import (java.io Closeable IOException)
+  (:import (io.balsa.process Ports)
+           (java.io Closeable IOException)
            (java.net InetAddress InetSocketAddress ServerSocket Socket URI)))
 
 (def ^:private connect-timeout-ms 2000)
@@ -63,7 +64,7 @@
   "Starts a balancer for the URLs, on a free loopback port. Returns the balancer as a map. Clients connect to the map's
   :url."
   [urls]
-  (let [listener (ServerSocket. 0 64 (InetAddress/getByName "127.0.0.1"))
+  (let [listener (ServerSocket. (Ports/free) 64 (InetAddress/getByName "127.0.0.1"))
         balancer {:url (str "http://127.0.0.1:" (.getLocalPort listener))
                   :listener listener
                   :sockets (atom #{})

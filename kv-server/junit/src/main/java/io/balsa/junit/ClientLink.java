@@ -15,13 +15,15 @@ import java.util.concurrent.ConcurrentSkipListSet;
 
 /** The proxies between one client and the servers, and the leases that this client has received. Thread-safe. */
 final class ClientLink implements ClientObserver, LeaseObserver, AutoCloseable {
+    private final List<Integer> ports;
     private final List<TcpProxy> proxies = new ArrayList<>();
     /** Includes the leases that the client has lost or closed, because the servers may still have them. */
     private final NavigableSet<Long> leases = new ConcurrentSkipListSet<>();
 
     ClientLink(Collection<Integer> serverPorts) throws IOException {
+        ports = Ports.free(serverPorts.size());
         for (int port : serverPorts) {
-            proxies.add(new TcpProxy(Ports.free(), port));
+            proxies.add(new TcpProxy(ports.get(proxies.size()), port));
         }
     }
 
@@ -62,5 +64,6 @@ final class ClientLink implements ClientObserver, LeaseObserver, AutoCloseable {
     @Override
     public void close() {
         proxies.forEach(TcpProxy::close);
+        Ports.release(ports);
     }
 }

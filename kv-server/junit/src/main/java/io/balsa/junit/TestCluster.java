@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An in-process cluster with fault injection. The servers are named {@code n1}, {@code n2} and so on. They listen on
  * 127.0.0.1 and store their data in a temporary directory. This class is thread-safe.
+ *
+ * <p>All ports are from the range 20000-31999. To use another range of at least 50 ports, set the system property or
+ * environment variable {@code BALSA_TEST_PORTS}, for example to {@code 27000-27999}. Starting a cluster throws {@link
+ * IllegalArgumentException} if that range is malformed or smaller, and {@link UncheckedIOException} if it is exhausted.
  */
 public final class TestCluster implements AutoCloseable {
     static final int ELECTION_MILLIS_DEFAULT = 1_000;
@@ -51,6 +56,9 @@ public final class TestCluster implements AutoCloseable {
     private final Duration waitMax;
 
     private final Path directory;
+    /** The ports of the servers and of the proxies between them. */
+    private final List<Integer> ports;
+
     private final Map<String, Integer> httpPorts = new TreeMap<>();
     private final Map<String, Integer> etcdPorts = new TreeMap<>();
     private final Map<String, Integer> raftPorts = new TreeMap<>();
@@ -74,19 +82,21 @@ public final class TestCluster implements AutoCloseable {
         // A single server has no election to lose, so a long timeout would only delay its restarts.
         this.electionTimeout = nodes == 1 ? ELECTION_TIMEOUT_MIN : electionTimeout;
         waitMax = Collections.max(List.of(WAIT_MIN, electionTimeout.multipliedBy(10)));
+        ports = Ports.free(nodes * (etcd ? 4 : 3) + nodes * (nodes - 1));
+        Iterator<Integer> unused = ports.iterator();
         directory = Files.createTempDirectory("balsa-junit");
         for (int i = 1; i <= nodes; i++) {
-            httpPorts.put("n" + i, Ports.free());
-            raftPorts.put("n" + i, Ports.free());
-            nowherePorts.put("n" + i, Ports.free());
+            httpPorts.put("n" + i, unused.next());
+            raftPorts.put("n" + i, unused.next());
+            nowherePorts.put("n" + i, unused.next());
             if (etcd) {
-                etcdPorts.put("n" + i, Ports.free());
+                etcdPorts.put("n" + i, unused.next());
             }
         }
         for (String from : raftPorts.keySet()) {
             for (String to : raftPorts.keySet()) {
                 if (!from.equals(to)) {
-                    links.put(List.of(from, to), new TcpProxy(Ports.free(), raftPorts.get(to)));
+                    links.put(List.of(from, to), new TcpProxy(unused.next(), raftPorts.get(to)));
                 }
             }
         }
@@ -477,9 +487,12 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    /** Stops all servers and deletes their data. */
+    /** Stops all servers, deletes their data, and frees their ports for other clusters. */
     @Override
     public synchronized void close() {
+        if (closed) {
+            return; // Another cluster may have the ports by now.
+        }
         closed = true;
         monitor.close();
         if (client != null) {
@@ -493,6 +506,7 @@ public final class TestCluster implements AutoCloseable {
         running.values().parallelStream().forEach(NodeTesting::kill);
         running.clear();
         links.values().forEach(TcpProxy::close);
+        Ports.release(ports);
         Directories.delete(directory);
     }
 }
