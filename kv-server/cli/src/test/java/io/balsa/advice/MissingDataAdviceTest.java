@@ -7,9 +7,9 @@ import static io.balsa.advice.Operator.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
-import io.balsa.testkit.ProcessCluster;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ final class MissingDataAdviceTest {
 
     private void deleteData(LocalNode node) throws Exception {
         // Rename it first, because the server may create a file during the deletion.
-        ProcessCluster.delete(Files.move(node.data, directory.resolve("deleted")));
+        Directories.delete(Files.move(node.data, directory.resolve("deleted")));
         await().atMost(LocalNode.WAIT_MAX)
                 .until(() -> "missing".equals(http.status(URI.create(node.url)).get("data")));
         assertThat(http.isReady(URI.create(node.url))).isFalse();

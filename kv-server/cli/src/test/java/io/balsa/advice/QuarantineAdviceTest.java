@@ -10,9 +10,9 @@ import io.balsa.advice.Operator.ReportedFinding;
 import io.balsa.raft.NodeId;
 import io.balsa.storage.Store;
 import io.balsa.storage.datadir.IncompleteMarker;
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
-import io.balsa.testkit.ProcessCluster;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ final class QuarantineAdviceTest {
     void wipedPeersFormNoEmptyClusterAndTheQuarantinedStoreIsRecovered() throws Exception {
         n1.start(peers);
         for (LocalNode wiped : List.of(n2, n3)) {
-            ProcessCluster.delete(wiped.data);
+            Directories.delete(wiped.data);
             wiped.startUntilLogged("n1 already belongs to a cluster that does not include " + wiped.id, peers);
         }
         awaitFinding("store-set-aside", "Keep set-aside", endpoints(n3, n2, n1));

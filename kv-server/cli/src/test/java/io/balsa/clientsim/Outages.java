@@ -4,7 +4,7 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.KeyValue;
 import io.balsa.identity.Servers;
 import io.balsa.testkit.LocalNode;
-import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.Wait;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -90,7 +90,7 @@ final class Outages {
     }
 
     private void run(Kind kind, long millis, BalsaClient operator) throws Exception {
-        Build.await("a leader", () -> leaseTime.leader().isPresent());
+        Wait.until("a leader", () -> leaseTime.leader().isPresent());
         LocalNode leader = leaseTime.leader().orElse(events.server());
         List<LocalNode> followers =
                 events.servers().stream().filter(node -> !node.equals(leader)).toList();
@@ -129,7 +129,7 @@ final class Outages {
         followers.forEach(LocalNode::kill);
         world.time.areServersStalled = true;
         world.time.run(millis / 2);
-        Build.await(
+        Wait.until(
                 "the leader steps down",
                 () -> Servers.send(leader, "GET /v1/status", "").responseBody().contains("\"leader\":null"));
         world.time.run(millis / 2);

@@ -3,11 +3,11 @@ package io.balsa.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.kv.CommandVersions;
-import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.Directories;
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import io.balsa.testkit.compatibility.Build;
-import io.balsa.testkit.compatibility.ClusterExchanges;
-import io.balsa.testkit.compatibility.Directories;
 import io.balsa.testkit.compatibility.Exchange;
 import io.balsa.testkit.compatibility.Releases;
 import java.io.IOException;
@@ -24,8 +24,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A cluster that was killed with unequal logs starts with this build on all servers at once, and loses nothing. */
 @Tag("slow")
 final class ReleasedClusterTest {
-    private final KvHttp http = new KvHttp();
-
     static Stream<Arguments> clusters() throws IOException {
         return Releases.with("cluster.http").stream()
                 .flatMap(commit -> Stream.of(Arguments.of(commit, "n1"), Arguments.of(commit, "n2")));
@@ -37,16 +35,15 @@ final class ReleasedClusterTest {
     void acknowledgedWritesSurviveWhicheverServerStartsLast(String commit, String last, @TempDir Path work)
             throws Exception {
         Path folder = Releases.folder(commit);
-        List<ServerProcess> servers = ClusterExchanges.cluster(new Build("today", ServerProcess.java()), work);
-        try {
+        try (ProcessCluster cluster =
+                new Build("today", ServerProcess.java()).cluster(work).build()) {
+            List<ServerProcess> servers = cluster.servers();
             for (ServerProcess server : servers) {
-                Directories.unpack(folder.resolve("cluster-" + server.id() + ".zip"), work.resolve(server.id()));
-                if (!server.id().equals(last)) {
-                    server.start();
-                }
+                Directories.unpack(folder.resolve("cluster-" + server.id() + ".zip"), cluster.dataOf(server.id()));
             }
-            Build.await("n3 is ready", () -> http.isReady(servers.get(2).http()));
-            Build.start(servers.get(last.equals("n1") ? 0 : 1));
+            cluster.launch(cluster.othersThan(cluster.server(last)));
+            cluster.awaitReady(cluster.server("n3"));
+            cluster.start(List.of(cluster.server(last)));
 
             List<Exchange> reads = Exchange.read(folder.resolve("cluster.http"));
             for (ServerProcess server : servers) {
@@ -59,15 +56,13 @@ final class ReleasedClusterTest {
                                 .sendTo(server)
                                 .status())
                         .isEqualTo(last.equals("n1") ? 404 : 200);
-                Build.await(
+                Wait.until(
                         server + " has compared its state",
-                        () -> !"0".equals(http.status(server.http()).get("comparedIndex")));
-                assertThat(http.status(server.http()))
+                        () -> !"0".equals(cluster.status(server).get("comparedIndex")));
+                assertThat(cluster.status(server))
                         .containsAllEntriesOf(
                                 Map.of("setAsideStores", "0", "commandVersion", String.valueOf(CommandVersions.FLOOR)));
             }
-        } finally {
-            servers.stream().filter(ServerProcess::isAlive).forEach(ServerProcess::kill);
         }
     }
 }

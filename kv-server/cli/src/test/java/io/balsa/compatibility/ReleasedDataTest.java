@@ -2,9 +2,10 @@ package io.balsa.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import io.balsa.testkit.compatibility.Build;
-import io.balsa.testkit.compatibility.Directories;
 import io.balsa.testkit.compatibility.Exchange;
 import io.balsa.testkit.compatibility.HistoryCheck;
 import io.balsa.testkit.compatibility.Releases;
@@ -132,7 +133,7 @@ final class ReleasedDataTest {
         Build.start(server);
         List<String> missing = new ArrayList<>();
         try {
-            Build.await(
+            Wait.until(
                     "the cluster has a UUID",
                     () -> Exchange.of("GET /version", "")
                             .sendTo(server)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import io.balsa.testkit.compatibility.Build;
 import io.balsa.testkit.compatibility.ClusterExchanges;
 import io.balsa.testkit.compatibility.Exchange;
@@ -50,7 +51,7 @@ final class ReleasedExchangesTest {
         try {
             // The journal reports an election 300 ms after its result, and the replay can be faster.
             KvHttp http = new KvHttp();
-            Build.await(
+            Wait.until(
                     "the election is recorded",
                     () -> http.read(server.http(), "/metrics").body().contains("balsa_elections_total"));
             missing = missing(recorded, Exchange.replay(recorded, server));

@@ -3,10 +3,10 @@ package io.balsa.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.process.Ports;
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.compatibility.Build;
 import io.balsa.testkit.compatibility.CoordinationData;
-import io.balsa.testkit.compatibility.Directories;
 import io.balsa.testkit.compatibility.Exchange;
 import io.balsa.testkit.compatibility.Releases;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.balsa.damage;
 
-import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.Directories;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +55,7 @@ record Image(SortedMap<String, Content> entries) {
 
     void writeTo(Path directory) throws IOException {
         if (Files.exists(directory)) {
-            ProcessCluster.delete(directory);
+            Directories.delete(directory);
         }
         for (Map.Entry<String, Content> entry : entries.entrySet()) {
             Path path = Path.of(directory + entry.getKey());

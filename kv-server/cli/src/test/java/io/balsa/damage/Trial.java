@@ -7,9 +7,9 @@ import io.balsa.InProcess;
 import io.balsa.cli.Balsa;
 import io.balsa.cli.launch.RecoverCommand;
 import io.balsa.node.StorageException;
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
-import io.balsa.testkit.ProcessCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -79,7 +79,7 @@ final class Trial implements AutoCloseable {
         for (LocalNode node : nodes) {
             if (!running.containsKey(node.id)) {
                 assertThat(halts.get(node.id)).containsAnyOf("elsewhere and restart with --join", "empty");
-                ProcessCluster.delete(node.data);
+                Directories.delete(node.data);
                 start(node);
             }
         }

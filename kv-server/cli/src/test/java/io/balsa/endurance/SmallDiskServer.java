@@ -3,8 +3,6 @@ package io.balsa.endurance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.balsa.process.Ports;
-import io.balsa.process.TcpProxy;
 import io.balsa.testkit.FailureMonitor;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
@@ -15,9 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 
-/** A server process with default settings, on its own small file system and behind its own proxy. Requires root. */
+/** A server on its own small file system, and the damage that can be done to its files. Requires root. */
 final class SmallDiskServer implements AutoCloseable {
     private static final int DISK_MIB = 256;
     private static final List<String> STORE_FILES = List.of("log/tail", "log/data.mdb", "state/data.mdb");
@@ -25,33 +24,18 @@ final class SmallDiskServer implements AutoCloseable {
     final ServerProcess process;
     final Path data;
 
-    /** Carries everything that the other servers send to this one. */
-    final TcpProxy link;
-
     private final Path disk;
     private final FailureMonitor monitor;
     private final List<String> expectedFailures = new ArrayList<>(List.of(FailureMonitor.LOW_SPACE));
 
-    SmallDiskServer(Path work, String id, int linkPort, String peers) throws IOException {
-        disk = Files.createDirectories(work.resolve(id));
+    /** Mounts a file system on the parent of the server's data directory. */
+    SmallDiskServer(ServerProcess process, Path data) throws IOException {
+        this.process = process;
+        this.data = data;
+        disk = Files.createDirectories(Objects.requireNonNull(data.getParent()));
         assumeTrue(
                 exitCode("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "tmpfs", disk.toString()) == 0,
                 "needs root");
-        data = disk.resolve("data");
-        int httpPort = Ports.free();
-        int raftPort = Ports.free();
-        link = new TcpProxy(linkPort, raftPort);
-        Path log = Files.createDirectories(Path.of("target", "process-logs", "endurance"))
-                .resolve(id + ".log");
-        Files.deleteIfExists(log);
-        List<String> arguments = List.of(
-                "--id=" + id,
-                "--data-dir=" + data,
-                "--http=127.0.0.1:" + httpPort,
-                "--raft=127.0.0.1:" + raftPort,
-                "--advertise-raft=127.0.0.1:" + linkPort,
-                "--peers=" + peers);
-        process = new ServerProcess(id, httpPort, ServerProcess.java(), arguments, log);
         monitor = new FailureMonitor(process);
     }
 
@@ -115,10 +99,6 @@ final class SmallDiskServer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (process.isAlive()) {
-            process.kill();
-        }
-        link.close();
         assertThat(exitCode("umount", "-l", disk.toString())).isZero();
     }
 }

@@ -6,10 +6,12 @@ import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.HistoryLimits;
 import io.balsa.fuzz.RandomInputs;
-import io.balsa.process.Ports;
 import io.balsa.testkit.FailureMonitor;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.RaftNetwork;
+import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,9 +22,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,14 +59,14 @@ final class StorageEnduranceTest {
     @TempDir
     Path work;
 
+    private ProcessCluster cluster;
+
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void everyServerBecomesCurrentAfterEachRound() throws Exception {
         long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(Long.getLong("balsa.minutes", 1));
-        start();
         SplittableRandom random = new SplittableRandom(RandomInputs.seed());
-        try (BalsaClient client = BalsaClient.connect(
-                servers.stream().map(server -> server.process.http().toString()).toArray(String[]::new))) {
+        try (BalsaClient client = BalsaClient.connect(cluster.urls().toArray(String[]::new))) {
             RandomData data = new RandomData(client);
             do {
                 changeHistory(client, random.split());
@@ -81,23 +82,17 @@ final class StorageEnduranceTest {
         }
     }
 
-    private void start() throws IOException {
-        List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
-        String peers = IntStream.range(0, ports.size())
-                .mapToObj(i -> "n" + (i + 1) + "=127.0.0.1:" + ports.get(i))
-                .collect(Collectors.joining(","));
-        for (int port : ports) {
-            servers.add(new SmallDiskServer(work, "n" + (servers.size() + 1), port, peers));
+    @BeforeEach
+    void start() throws IOException {
+        cluster = ProcessCluster.builder("endurance")
+                .layout(RaftNetwork.Layout.PROXY_PER_SERVER)
+                .data(id -> work.resolve(id).resolve("data"))
+                .waitAtMost(LocalNode.WAIT_MAX)
+                .build();
+        for (ServerProcess server : cluster.servers()) {
+            servers.add(new SmallDiskServer(server, cluster.dataOf(server.id())));
         }
-        startAll();
-        await().atMost(LocalNode.WAIT_MAX)
-                .until(() -> servers.stream().allMatch(server -> http.isReady(server.process.http())));
-    }
-
-    private void startAll() throws IOException {
-        for (SmallDiskServer server : servers) {
-            server.process.start();
-        }
+        cluster.startAll();
     }
 
     private void changeHistory(BalsaClient client, SplittableRandom random) {
@@ -132,12 +127,12 @@ final class StorageEnduranceTest {
                 : CompletableFuture.completedFuture(true);
         System.out.println("wrote " + data.write(load, bytes));
         kill.join();
-        victim.link.delay(hasSlowLink ? SLOW_LINK_MILLIS : 0);
+        cluster.network().delay(victim.process, hasSlowLink ? SLOW_LINK_MILLIS : 0);
         switch (fault) {
             case KILL_UNDER_LOAD, DOWN_DURING_LOAD -> {}
             case KILL_ALL -> {
-                servers.forEach(server -> server.process.kill());
-                startAll();
+                cluster.kill(cluster.servers());
+                cluster.launch(cluster.servers());
             }
             default -> {
                 // Raft survives the loss of a disk only if the other servers have everything.
@@ -146,7 +141,7 @@ final class StorageEnduranceTest {
             }
         }
         new Repair(servers, data, random.split(), this::count).run();
-        victim.link.delay(0);
+        cluster.network().delay(victim.process, 0);
     }
 
     private void damage(SmallDiskServer victim, Fault fault, SplittableRandom random) throws IOException {
@@ -191,6 +186,7 @@ final class StorageEnduranceTest {
 
     @AfterEach
     void stop() throws IOException {
+        cluster.close();
         for (SmallDiskServer server : servers) {
             server.close();
         }

@@ -66,7 +66,7 @@ final class CopiedDirectoryTest {
                 assertThat(copy.logged()).doesNotContain("connected to n2", "connected to n3");
                 assertThat(client.get("staging")).isEmpty();
                 assertThat(client.cluster().members().stream().map(ClusterStatus.Member::raftAddress))
-                        .contains(cluster.raftAddress("n1"));
+                        .contains(cluster.network().address("n1"));
             } finally {
                 copy.kill();
             }

@@ -89,7 +89,7 @@ final class MembershipTest {
             ServerProcess stranger = cluster.startAnother("n5", "--join", "--cluster-id", "away");
             await().atMost(Duration.ofSeconds(60))
                     .until(() -> cluster.kv().status(stranger.http()).get("role") != null);
-            assertThatThrownBy(() -> client.addMember("n5", cluster.raftAddress("n5"), true, null))
+            assertThatThrownBy(() -> client.addMember("n5", cluster.network().address("n5"), true, null))
                     .hasMessageContaining("belongs to cluster 'away', not to 'refusals'");
             cluster.discard(stranger);
 
@@ -101,7 +101,7 @@ final class MembershipTest {
                     .isInstanceOf(PreconditionFailedException.class);
             ServerProcess used = cluster.startAnother("n6", "--cluster-id", "refusals");
             cluster.awaitReady(used);
-            assertThatThrownBy(() -> client.addMember("n6", cluster.raftAddress("n6"), true, null))
+            assertThatThrownBy(() -> client.addMember("n6", cluster.network().address("n6"), true, null))
                     .hasMessageContaining("start it with an empty data directory");
             cluster.discard(used);
 
@@ -142,7 +142,8 @@ final class MembershipTest {
             cluster.awaitSameRevision();
             cluster.servers().forEach(ServerProcess::kill);
             String directory = cluster.dataOf("n2").toString();
-            List<String> arguments = List.of("--data-dir", directory, "--raft", cluster.raftAddress("n2"));
+            List<String> arguments =
+                    List.of("--data-dir", directory, "--raft", cluster.network().address("n2"));
             ServerProcess.Run asked = ServerProcess.balsa("recover", arguments);
             assertThat(asked.exit()).isZero();
             assertThat(asked.output()).contains("n2 of cluster recover", "Nothing was changed");
@@ -168,7 +169,7 @@ final class MembershipTest {
                 ServerProcess fresh = cluster.startAnother("n4", "--join", "--cluster-id", "phoenix");
                 await().atMost(Duration.ofSeconds(60))
                         .until(() -> cluster.kv().status(fresh.http()).get("role") != null);
-                client.addMember("n4", cluster.raftAddress("n4"), true, null);
+                client.addMember("n4", cluster.network().address("n4"), true, null);
                 awaitVoters(cluster, "n2", "n4");
                 client.put("greeting", "hello again", CallOption.exactlyOnce());
                 cluster.awaitSameRevision();

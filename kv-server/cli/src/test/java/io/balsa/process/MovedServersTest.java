@@ -27,7 +27,7 @@ final class MovedServersTest {
             ServerProcess leader = cluster.awaitLeader();
             for (ServerProcess follower : cluster.othersThan(leader)) {
                 follower.kill();
-                cluster.move(follower.id());
+                cluster.network().move(follower.id());
                 cluster.awaitReady(cluster.startAnother(follower.id(), "--cluster-id", CLUSTER, "--join"));
                 awaitListed(cluster, follower.id());
             }
@@ -43,10 +43,11 @@ final class MovedServersTest {
                 if (!id.equals(leader.id())) {
                     cluster.server(id).kill();
                 }
-                cluster.move(id);
+                cluster.network().move(id);
             }
-            String peers =
-                    ids.stream().map(id -> id + "=" + cluster.raftAddress(id)).collect(Collectors.joining(","));
+            String peers = ids.stream()
+                    .map(id -> id + "=" + cluster.network().address(id))
+                    .collect(Collectors.joining(","));
             for (String id : ids) {
                 cluster.startAnother(id, "--cluster-id", CLUSTER, "--peers", peers);
             }
@@ -68,14 +69,14 @@ final class MovedServersTest {
 
     private static void awaitListed(ProcessCluster cluster, String id) {
         try (BalsaClient client = client(cluster)) {
-            await(id + " is listed at " + cluster.raftAddress(id))
+            await(id + " is listed at " + cluster.network().address(id))
                     .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .until(() -> client.cluster().members().stream()
                             .filter(member -> member.id().equals(id))
                             .map(ClusterStatus.Member::raftAddress)
                             .toList()
-                            .equals(List.of(cluster.raftAddress(id))));
+                            .equals(List.of(cluster.network().address(id))));
         }
     }
 }

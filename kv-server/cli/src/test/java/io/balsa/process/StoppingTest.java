@@ -20,13 +20,13 @@ final class StoppingTest {
     void everyServerReportsNoToleranceWhileAFollowerCannotReachTheOther() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.startWithProxies("follower-link")) {
             List<ServerProcess> followers = cluster.othersThan(cluster.awaitLeader());
-            cluster.cut(followers.get(0), followers.get(1));
+            cluster.network().cut(followers.get(0), followers.get(1));
             awaitEverywhere(
                     cluster,
                     "\"currentFailureTolerance\":0",
                     "link-down",
                     "cannot reach " + followers.get(1).id());
-            cluster.heal();
+            cluster.network().heal();
             awaitEverywhere(cluster, "\"currentFailureTolerance\":1", "\"healthy\"");
         }
     }

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ListQuery;
 import io.balsa.testkit.LocalNode;
+import io.balsa.testkit.ProcessCluster;
+import io.balsa.testkit.RaftNetwork;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.Signals;
 import io.balsa.tools.faults.PlantedBug;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,25 +47,42 @@ final class ToolsTest {
     static Path directory;
 
     @SuppressWarnings("NullAway.Init") // Set below.
-    private static MultiHostCluster cluster;
+    private static ProcessCluster cluster;
 
     @SuppressWarnings("NullAway.Init") // Set below.
     private static BalsaClient client;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new MultiHostCluster(directory, null).awaitReady();
-        client = BalsaClient.connect(cluster.endpoints().split(",", -1));
+        cluster = startOnSeparateHosts(directory, ServerProcess.java());
+        client = BalsaClient.connect(cluster.urls().toArray(String[]::new));
     }
 
     @AfterAll
-    static void stop() {
+    static void stop() throws IOException {
         client.close();
         cluster.close();
     }
 
+    private static ProcessCluster startOnSeparateHosts(Path work, List<String> java) throws IOException {
+        return ProcessCluster.builder("tools")
+                .withTestOptions()
+                .layout(RaftNetwork.Layout.SEPARATE_HOSTS)
+                .java(java)
+                .in(work)
+                .start();
+    }
+
+    private static List<String> javaWithBug(PlantedBug bug, Path classes) throws IOException {
+        List<String> java = new ArrayList<>(ServerProcess.java());
+        int classPath = java.indexOf("-cp") + 1;
+        bug.compile(java.get(classPath), Files.createDirectories(classes));
+        java.set(classPath, classes + File.pathSeparator + java.get(classPath));
+        return java;
+    }
+
     private static ServerProcess.Run balsa(String command, String... arguments) throws Exception {
-        List<String> all = new ArrayList<>(List.of("--endpoints", cluster.endpoints()));
+        List<String> all = new ArrayList<>(List.of("--endpoints", String.join(",", cluster.urls())));
         all.addAll(List.of(arguments));
         return ServerProcess.balsa(command, all);
     }
@@ -85,10 +105,10 @@ final class ToolsTest {
     @Order(2)
     void doctorFindsNoProblemsOnTheHostOfARunningServer() throws Exception {
         List<String> arguments = new ArrayList<>(List.of("--json", "--"));
-        arguments.addAll(cluster.arguments(1));
+        arguments.addAll(cluster.server("n1").arguments());
         ServerProcess.Run run = ServerProcess.balsa("doctor", arguments);
         assertThat(run.output())
-                .contains("running as process " + cluster.server(1).pid());
+                .contains("running as process " + cluster.server("n1").pid());
         assertThat(run.output().replaceAll("\"name\":\"slow-disk\"", "")) // Others are busy with it.
                 .doesNotContain("\"name\":");
     }
@@ -150,7 +170,7 @@ final class ToolsTest {
     void interruptedBenchRemovesItsKeys() throws Exception {
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.addAll(ServerProcess.java());
-        command.addAll(List.of("bench", "puts", "--seconds", "60", "--endpoints", cluster.endpoints()));
+        command.addAll(List.of("bench", "puts", "--seconds", "60", "--endpoints", String.join(",", cluster.urls())));
         Path output = directory.resolve("bench.txt");
         Process bench = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -197,7 +217,7 @@ final class ToolsTest {
                 if (Files.exists(asked)) {
                     String[] words = Files.readString(asked).strip().split(" ", -1);
                     assertThat(words[1]).isEqualTo("restart");
-                    ServerProcess server = cluster.server(Integer.parseInt(words[0].substring(1)));
+                    ServerProcess server = cluster.server(words[0]);
                     server.terminate();
                     server.start();
                     Files.delete(asked);
@@ -213,15 +233,15 @@ final class ToolsTest {
     @Test
     @Order(6)
     void doctorNamesAServerThatIsDown() throws Exception {
-        cluster.awaitReady();
-        cluster.server(3).kill();
+        cluster.servers().forEach(cluster::awaitReady);
+        cluster.server("n3").kill();
         ServerProcess.Run run = balsa("doctor", "--json", "--timeout=1m");
         assertThat(run.exit()).as(run.output()).isEqualTo(1);
         assertThat(run.output())
                 .contains("\"name\":\"member-down\",\"where\":\"n3\"")
                 .doesNotContain("\"where\":\"n1\"", "\"where\":\"n2\"");
-        cluster.server(2).kill();
-        cluster.server(1).kill();
+        cluster.server("n2").kill();
+        cluster.server("n1").kill();
         assertThat(balsa("doctor").output()).contains("no-answer: ");
     }
 
@@ -230,10 +250,11 @@ final class ToolsTest {
     void verifyDetectsServersThatServeReadsWithoutAQuorum() throws Exception {
         Path own = Files.createDirectories(directory.resolve("planted"));
         Path report = own.resolve("report");
-        try (MultiHostCluster planted = new MultiHostCluster(own, PlantedBug.LOCAL_READS).awaitReady()) {
+        try (ProcessCluster planted =
+                startOnSeparateHosts(own, javaWithBug(PlantedBug.LOCAL_READS, own.resolve("classes")))) {
             List<String> arguments = List.of(
                     "--endpoints",
-                    planted.endpoints(),
+                    String.join(",", planted.urls()),
                     "--seconds=3",
                     "--rate=1000",
                     "--clients=12",

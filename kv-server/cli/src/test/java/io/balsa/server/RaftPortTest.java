@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.port.admission.auth.Tokens;
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.LocalNode;
-import io.balsa.testkit.compatibility.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

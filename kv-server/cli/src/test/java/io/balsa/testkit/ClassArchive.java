@@ -115,7 +115,7 @@ final class ClassArchive {
             kv.read(server.http(), "/metrics");
         } finally {
             server.terminate();
-            ProcessCluster.delete(data);
+            Directories.delete(data);
         }
         // If this fails, servers start without an archive.
         Files.deleteIfExists(ARCHIVE);

@@ -1,177 +1,142 @@
 package io.balsa.testkit;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.balsa.process.Ports;
 import io.balsa.process.SlowDisk;
-import io.balsa.process.TcpProxy;
+import io.balsa.testkit.RaftNetwork.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A cluster of server processes n1, n2, … on 127.0.0.1. {@link #close} kills them and deletes their data, but keeps
- * their logs in {@code target/process-logs/NAME}.
+ * A cluster of server processes n1, n2, … on loopback, for tests and tools. By default, {@link #close} deletes their data, but
+ * keeps their logs in {@code target/process-logs/NAME}.
  */
 public final class ProcessCluster implements AutoCloseable {
-    /** Generous, because startup can be very slow on a busy machine. */
-    private static final Duration READY_MAX = Duration.ofMinutes(3);
+    private static final String[] MAP_SIZES = {"--log-map-gb=2", "--state-map-gb=2"};
 
-    private static final Duration CONVERGED_MAX = Duration.ofMinutes(3);
-
-    private final Path data;
-    private final Map<String, ServerProcess> servers = new LinkedHashMap<>();
-    private final Map<String, Integer> raftPorts = new LinkedHashMap<>();
-    private final String name;
-    /** Keyed by source and destination, as in {@code n1>n2}. */
-    private final Map<String, TcpProxy> proxies = new TreeMap<>();
-
+    private final Map<String, ServerProcess> servers = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final RaftNetwork network;
+    private final List<String> java;
+    private final Function<String, Path> data;
+    private final @Nullable Path temporaryData;
+    private final Path logs;
+    private final Duration waitMax;
     private final KvHttp kv = new KvHttp();
     private final Thread killer = new Thread(this::killAll, "kill-servers");
 
-    private ProcessCluster(String name, int size, String preset, boolean withProxies, List<String> more)
-            throws IOException {
-        this.name = name;
-        data = Files.createTempDirectory("balsa-" + name);
-        Path logs = Files.createDirectories(Path.of("target", "process-logs", name));
-        for (int i = 1; i <= size; i++) {
-            raftPorts.put("n" + i, Ports.free());
+    /** The settings of a cluster. By default, it has three servers of the classes under test, with default options. */
+    public static final class Builder {
+        private final String name;
+        private final List<String> options = new ArrayList<>();
+        private int size = 3;
+        private Layout layout = Layout.DIRECT;
+        private @Nullable List<String> java;
+        private @Nullable Function<String, Path> data;
+        private Path logs;
+
+        /** Generous, because startup can be very slow on a busy machine. */
+        private Duration waitMax = Duration.ofMinutes(3);
+
+        private Builder(String name) {
+            this.name = name;
+            logs = Path.of("target", "process-logs", name);
         }
-        for (String id : raftPorts.keySet()) {
-            Path log = logs.resolve(id + ".log");
-            Files.deleteIfExists(log);
-            int httpPort = Ports.free();
-            List<String> arguments = new ArrayList<>(List.of(
-                    "--id",
-                    id,
-                    "--data-dir",
-                    data.resolve(id).toString(),
-                    "--http",
-                    "127.0.0.1:" + httpPort,
-                    "--raft",
-                    "127.0.0.1:" + raftPorts.get(id),
-                    "--peers",
-                    peersOf(id, raftPorts, withProxies),
-                    "--preset",
-                    preset,
-                    "--cluster-id",
-                    name,
-                    "--log-map-gb",
-                    "2",
-                    "--state-map-gb",
-                    "2"));
-            if (withProxies) {
-                // Advertise an unused port, so that peers cannot bypass the proxies.
-                arguments.addAll(List.of("--advertise-raft", "127.0.0.1:" + Ports.free()));
-            }
-            arguments.addAll(more);
-            servers.put(id, new ServerProcess(id, httpPort, arguments, log));
+
+        /** Sets the number of initial members. */
+        public Builder size(int servers) {
+            size = servers;
+            return this;
+        }
+
+        /** Adds options of {@code balsa server} for the initial members. */
+        public Builder options(String... more) {
+            options.addAll(List.of(more));
+            return this;
+        }
+
+        /** Uses the name as the cluster ID, and limits the address space that the stores reserve. */
+        public Builder withTestOptions() {
+            return options("--cluster-id", name).options(MAP_SIZES);
+        }
+
+        /** Sets how the servers reach each other. */
+        public Builder layout(Layout links) {
+            layout = links;
+            return this;
+        }
+
+        /** Sets the command that runs {@code balsa}. */
+        public Builder java(List<String> command) {
+            java = command;
+            return this;
+        }
+
+        /** Sets the data directory for each server ID. The caller deletes them. */
+        public Builder data(Function<String, Path> directoryOfId) {
+            data = directoryOfId;
+            return this;
+        }
+
+        /** Keeps the data directories and the logs in this directory. The caller deletes it. */
+        public Builder in(Path directory) {
+            logs = directory;
+            return data(directory::resolve);
+        }
+
+        /** Sets the limit of each wait for readiness, a leader or convergence. */
+        public Builder waitAtMost(Duration limit) {
+            waitMax = limit;
+            return this;
+        }
+
+        /** Configures the servers without starting them. */
+        public ProcessCluster build() throws IOException {
+            return new ProcessCluster(this);
+        }
+
+        /** Starts the servers, and waits until they are ready. */
+        public ProcessCluster start() throws IOException {
+            return build().started();
+        }
+    }
+
+    private ProcessCluster(Builder settings) throws IOException {
+        List<String> ids =
+                IntStream.rangeClosed(1, settings.size).mapToObj(i -> "n" + i).toList();
+        network = new RaftNetwork(settings.layout, ids);
+        java = Objects.requireNonNullElseGet(settings.java, ServerProcess::java);
+        if (settings.data == null) {
+            Path directory = Files.createTempDirectory("balsa-" + settings.name);
+            temporaryData = directory;
+            data = directory::resolve;
+        } else {
+            temporaryData = null;
+            data = settings.data;
+        }
+        logs = Files.createDirectories(settings.logs);
+        waitMax = settings.waitMax;
+        for (String id : ids) {
+            ServerProcess server = add(id, network.memberOptions(id));
+            server.addArguments(settings.options.toArray(String[]::new));
         }
         Runtime.getRuntime().addShutdownHook(killer);
     }
 
-    /** Starts a server that is not one of the initial members. */
-    public ServerProcess startAnother(String id, String... arguments) throws IOException {
-        int httpPort = Ports.free();
-        if (!raftPorts.containsKey(id)) {
-            raftPorts.put(id, Ports.free());
-        }
-        List<String> all = new ArrayList<>(List.of(
-                "--id",
-                id,
-                "--data-dir",
-                dataOf(id).toString(),
-                "--http",
-                "127.0.0.1:" + httpPort,
-                "--raft",
-                raftAddress(id),
-                "--log-map-gb",
-                "2",
-                "--state-map-gb",
-                "2"));
-        all.addAll(List.of(arguments));
-        Path log = Path.of("target", "process-logs", name, id + ".log");
-        Files.deleteIfExists(log);
-        ServerProcess server = new ServerProcess(id, httpPort, all, log);
-        servers.put(id, server);
-        server.start();
-        return server;
-    }
-
-    public String raftAddress(String id) {
-        return "127.0.0.1:" + raftPorts.get(id);
-    }
-
-    /** Assigns a new Raft port, which the next {@link #startAnother} with this ID uses. */
-    public void move(String id) throws IOException {
-        raftPorts.put(id, Ports.free());
-    }
-
-    public Path dataOf(String id) {
-        return data.resolve(id);
-    }
-
-    /** Waits until {@code --auth} has taken effect, and returns the operator token that the first leader has saved. */
-    public String awaitOperatorToken() throws IOException {
-        Optional<ServerProcess> first = await("the operator token")
-                .atMost(Duration.ofMinutes(2))
-                .until(this::serverWithOperatorToken, Optional::isPresent);
-        return Files.readString(dataOf(first.orElseThrow().id()).resolve("operator.token"))
-                .strip();
-    }
-
-    private Optional<ServerProcess> serverWithOperatorToken() throws IOException {
-        for (ServerProcess server : servers()) {
-            if (server.logged().contains("the operator token is in")) {
-                return Optional.of(server);
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Kills a server and removes it from {@link #servers}. */
-    public void discard(ServerProcess server) {
-        server.kill();
-        servers.remove(server.id());
-    }
-
-    /** Removes a server from {@link #servers} without stopping it. */
-    public void forget(ServerProcess server) {
-        servers.remove(server.id());
-    }
-
-    /** Kills a server and deletes its data directory. */
-    public void wipe(ServerProcess server) throws IOException {
-        server.kill();
-        delete(dataOf(server.id()));
-    }
-
-    private String peersOf(String id, Map<String, Integer> raftPorts, boolean withProxies) throws IOException {
-        List<String> peers = new ArrayList<>();
-        for (Map.Entry<String, Integer> peer : raftPorts.entrySet()) {
-            int port = peer.getValue();
-            if (withProxies && !peer.getKey().equals(id)) {
-                TcpProxy proxy = new TcpProxy(Ports.free(), port);
-                proxies.put(id + ">" + peer.getKey(), proxy);
-                port = proxy.port();
-            }
-            peers.add(peer.getKey() + "=127.0.0.1:" + port);
-        }
-        return String.join(",", peers);
+    /** Returns a builder. Clusters that run at the same time need different names. */
+    public static Builder builder(String name) {
+        return new Builder(name);
     }
 
     /**
@@ -180,67 +145,166 @@ public final class ProcessCluster implements AutoCloseable {
      * @param more additional options for {@code balsa server}
      */
     public static ProcessCluster start(String name, int size, String preset, String... more) throws IOException {
-        return start(name, size, preset, false, List.of(more));
+        return usual(name, size, preset, more).start();
     }
 
-    /** Three servers for a test that expects no election: their timeouts outlast the stalls of a busy machine. */
+    /** Starts three servers for a test that expects no election: their timeouts outlast the stalls of a busy machine. */
     public static ProcessCluster startSteady(String name, String... more) throws IOException {
-        return start(
-                name,
-                3,
-                "standard",
-                false,
-                Stream.concat(Stream.of(LocalNode.STEADY), Stream.of(more)).toList());
+        return usual(name, 3, "standard", LocalNode.STEADY).options(more).start();
     }
 
-    /** Like {@link #startSteady}, with a {@link TcpProxy} on every link between servers. */
+    /** Like {@link #startSteady}, with a proxy on every link between servers. */
     public static ProcessCluster startWithProxies(String name) throws IOException {
-        return start(name, 3, "standard", true, List.of(LocalNode.STEADY));
-    }
-
-    private static ProcessCluster start(String name, int size, String preset, boolean withProxies, List<String> more)
-            throws IOException {
-        return started(new ProcessCluster(name, size, preset, withProxies, more));
+        return usual(name, 3, "standard", LocalNode.STEADY)
+                .layout(Layout.PROXY_PER_LINK)
+                .start();
     }
 
     /** Starts servers that each have a healthy {@link ServerProcess#disk}. Skips the test where that is unsupported. */
     public static ProcessCluster startWithSlowDisks(String name, int size, String preset, String... more)
             throws IOException {
         SlowDisk.unavailable().ifPresent(Assumptions::abort);
-        ProcessCluster cluster = new ProcessCluster(name, size, preset, false, List.of(more));
-        cluster.servers.forEach((id, server) -> server.useDisk(new SlowDisk(cluster.data.resolve(id + ".delay"))));
-        return started(cluster);
+        ProcessCluster cluster = usual(name, size, preset, more).build();
+        for (ServerProcess server : cluster.servers()) {
+            server.useDisk(new SlowDisk(Path.of(cluster.dataOf(server.id()) + ".delay")));
+        }
+        return cluster.started();
     }
 
-    private static ProcessCluster started(ProcessCluster cluster) throws IOException {
+    private static Builder usual(String name, int size, String preset, String... more) {
+        return builder(name)
+                .size(size)
+                .withTestOptions()
+                .options("--preset", preset)
+                .options(more);
+    }
+
+    private ProcessCluster started() throws IOException {
         try {
-            cluster.startAll();
+            startAll();
         } catch (IOException | RuntimeException | Error failure) {
-            cluster.close();
+            close();
             throw failure;
         }
-        return cluster;
+        return this;
     }
 
+    private ServerProcess add(String id, List<String> options) throws IOException {
+        Path log = logs.resolve(id + ".log");
+        Files.deleteIfExists(log);
+        ServerProcess server = ServerProcess.of(java, id, dataOf(id), Ports.free(), network.address(id), log);
+        server.addArguments(options.toArray(String[]::new));
+        servers.put(id, server);
+        return server;
+    }
+
+    /** Starts a server that is not one of the initial members. */
+    public ServerProcess startAnother(String id, String... options) throws IOException {
+        network.add(id);
+        ServerProcess server = add(id, List.of(options));
+        server.addArguments(MAP_SIZES);
+        server.start();
+        return server;
+    }
+
+    /** Starts all stopped servers, and waits until every server is ready. */
     public void startAll() throws IOException {
-        for (ServerProcess server : servers.values()) {
+        start(servers());
+    }
+
+    /** Starts those of the given servers that are stopped, and waits until all of them are ready. */
+    public void start(List<ServerProcess> targets) throws IOException {
+        launch(targets);
+        targets.forEach(this::awaitReady);
+    }
+
+    /** Like {@link #start(List)}, without waiting. */
+    public void launch(List<ServerProcess> targets) throws IOException {
+        for (ServerProcess server : targets) {
             if (!server.isAlive()) {
                 server.start();
             }
         }
-        for (ServerProcess server : servers.values()) {
-            awaitReady(server);
-        }
     }
 
+    /** Waits until a server is ready, and fails if it exits. */
     public void awaitReady(ServerProcess server) {
-        await("ready: " + server)
-                .atMost(READY_MAX)
-                .pollInterval(Duration.ofMillis(50))
-                .until(() -> {
-                    assertThat(server.isAlive()).as("%s is running", server).isTrue();
-                    return kv.isReady(server.http());
-                });
+        server.awaitReady(kv, waitMax);
+    }
+
+    /** Waits until one of the given servers reports the leader role, and returns it. */
+    public ServerProcess awaitLeader(List<ServerProcess> among) {
+        return awaitAny(
+                "a leader among " + among,
+                among,
+                server -> server.isAlive()
+                        && "leader".equals(kv.status(server.http()).get("role")));
+    }
+
+    public ServerProcess awaitLeader() {
+        return awaitLeader(servers());
+    }
+
+    /** Waits until {@code --auth} has taken effect, and returns the operator token that the first leader has saved. */
+    public String awaitOperatorToken() throws IOException {
+        ServerProcess first = awaitAny(
+                "the operator token", servers(), server -> server.logged().contains("the operator token is in"));
+        return Files.readString(dataOf(first.id()).resolve("operator.token")).strip();
+    }
+
+    private interface ServerCondition {
+        boolean holdsFor(ServerProcess server) throws IOException;
+    }
+
+    private ServerProcess awaitAny(String what, List<ServerProcess> among, ServerCondition condition) {
+        List<ServerProcess> found = new ArrayList<>();
+        Wait.until(what, waitMax, () -> {
+            for (ServerProcess server : among) {
+                if (condition.holdsFor(server)) {
+                    return found.add(server);
+                }
+            }
+            return false;
+        });
+        return found.getFirst();
+    }
+
+    /** Returns the status of a running server. Unlike {@link KvHttp#status}, it outlasts a stall of a busy machine. */
+    public Map<String, String> status(ServerProcess server) {
+        Map<String, String> status = new HashMap<>();
+        Wait.until("the status of " + server, waitMax, () -> {
+            server.checkAlive();
+            status.putAll(kv.status(server.http()));
+            return !status.isEmpty();
+        });
+        return status;
+    }
+
+    /** How far a server has applied its log. */
+    public record Applied(long index, long revision) {}
+
+    /** Waits until the given servers have applied the same complete log. Writes must have stopped. */
+    public Applied awaitConvergence(List<ServerProcess> targets) {
+        List<Applied> last = new ArrayList<>();
+        Wait.until("the same log applied by " + targets, waitMax, () -> {
+            last.clear();
+            for (ServerProcess server : targets) {
+                server.checkAlive();
+                Map<String, String> status = kv.status(server.http());
+                String index = status.get("lastApplied");
+                if (index == null || !index.equals(status.get("lastLogIndex"))) {
+                    return false;
+                }
+                last.add(new Applied(Long.parseLong(index), Long.parseLong(status.get("revision"))));
+            }
+            return last.stream().distinct().count() == 1;
+        });
+        return last.getFirst();
+    }
+
+    /** Like {@link #awaitConvergence} for all servers. */
+    public void awaitSameRevision() {
+        var _ = awaitConvergence(servers());
     }
 
     public ServerProcess server(String id) {
@@ -252,100 +316,66 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     public List<ServerProcess> othersThan(ServerProcess server) {
-        return servers.values().stream().filter(other -> other != server).toList();
+        return servers().stream().filter(other -> other != server).toList();
+    }
+
+    /** Returns the servers' client URLs. */
+    public List<String> urls() {
+        return servers().stream().map(server -> server.http().toString()).toList();
+    }
+
+    public Path dataOf(String id) {
+        return data.apply(id);
+    }
+
+    public RaftNetwork network() {
+        return network;
     }
 
     public KvHttp kv() {
         return kv;
     }
 
-    /** Waits until one of the given servers reports the leader role, and returns it. */
-    public ServerProcess awaitLeader(List<ServerProcess> among) {
-        ServerProcess[] found = new ServerProcess[1];
-        await("a leader among " + among)
-                .atMost(READY_MAX)
-                .pollInterval(Duration.ofMillis(10))
-                .until(() -> {
-                    for (ServerProcess server : among) {
-                        if (server.isAlive()
-                                && "leader".equals(kv.status(server.http()).get("role"))) {
-                            found[0] = server;
-                            return true;
-                        }
-                    }
-                    return false;
-                });
-        return found[0];
+    /** Kills a server and removes it from {@link #servers}. */
+    public void discard(ServerProcess server) {
+        server.kill();
+        forget(server);
     }
 
-    public ServerProcess awaitLeader() {
-        return awaitLeader(servers());
+    /** Removes a server from {@link #servers} without stopping it. */
+    public void forget(ServerProcess server) {
+        servers.remove(server.id());
     }
 
-    /** Blocks traffic from {@code from} to {@code to}. Transport-level replies on that connection still arrive. */
-    public void cut(ServerProcess from, ServerProcess to) {
-        proxy(from, to).cut(TcpProxy.Direction.FORWARD);
+    /** Kills a server and deletes its data directory. */
+    public void wipe(ServerProcess server) throws IOException {
+        server.kill();
+        Directories.delete(dataOf(server.id()));
     }
 
-    public void heal() {
-        proxies.values().forEach(TcpProxy::heal);
-    }
-
-    private TcpProxy proxy(ServerProcess from, ServerProcess to) {
-        return Objects.requireNonNull(proxies.get(from.id() + ">" + to.id()), "started without proxies");
-    }
-
-    /** Waits until all servers have applied the same revision, and returns it. Writes must have stopped. */
-    public long awaitSameRevision() {
-        Map<String, @Nullable String> last = new TreeMap<>();
-        await("the same revision everywhere: " + last)
-                .atMost(CONVERGED_MAX)
-                .pollInterval(Duration.ofMillis(50))
-                .until(() -> {
-                    for (ServerProcess server : servers.values()) {
-                        Map<String, String> status = kv.status(server.http());
-                        last.put(
-                                server.id(),
-                                status.get("revision") + " " + status.get("lastApplied") + " "
-                                        + status.get("lastLogIndex"));
-                        if (!Objects.equals(status.get("lastApplied"), status.get("lastLogIndex"))) {
-                            return false;
-                        }
-                    }
-                    return last.values().stream().distinct().count() == 1;
-                });
-        String text = Objects.requireNonNull(last.values().iterator().next());
-        return Long.parseLong(text.substring(0, text.indexOf(' ')));
+    /** Kills those of the given servers that are running, all at the same time, and waits until they have exited. */
+    public void kill(List<ServerProcess> targets) {
+        List<ServerProcess> running =
+                targets.stream().filter(ServerProcess::isAlive).toList();
+        running.forEach(ServerProcess::killAsync);
+        running.forEach(ServerProcess::awaitExit);
     }
 
     private void killAll() {
-        for (ServerProcess server : servers.values()) {
-            if (server.isAlive()) {
-                server.killAsync();
-            }
-        }
+        kill(servers());
     }
 
     @Override
     public void close() throws IOException {
         killAll();
-        for (ServerProcess server : servers.values()) {
-            if (server.isAlive()) {
-                server.awaitExit();
-            }
+        network.close();
+        try {
+            Runtime.getRuntime().removeShutdownHook(killer);
+        } catch (IllegalStateException _) {
+            // Another shutdown hook is closing this cluster.
         }
-        proxies.values().forEach(TcpProxy::close);
-        Runtime.getRuntime().removeShutdownHook(killer);
-        delete(data);
-    }
-
-    public static void delete(Path directory) throws IOException {
-        List<Path> files;
-        try (Stream<Path> walk = Files.walk(directory)) {
-            files = walk.sorted(Comparator.reverseOrder()).collect(Collectors.toList());
-        }
-        for (Path file : files) {
-            Files.deleteIfExists(file);
+        if (temporaryData != null) {
+            Directories.delete(temporaryData);
         }
     }
 }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,7 +20,8 @@ public final class ServerProcess {
 
     private final String id;
     private final URI http;
-    private final List<String> command;
+    private List<String> java;
+    private final List<String> arguments;
     private final File log;
     private @Nullable Process process;
     private @Nullable SlowDisk disk;
@@ -40,8 +42,16 @@ public final class ServerProcess {
     public ServerProcess(String id, int httpPort, List<String> java, List<String> arguments, Path log) {
         this.id = id;
         this.http = URI.create("http://127.0.0.1:" + httpPort);
-        this.command = command(java, "server", arguments);
+        this.java = List.copyOf(java);
+        this.arguments = new ArrayList<>(arguments);
         this.log = log.toFile();
+    }
+
+    /** Configures a server that has only an ID, a data directory and its two addresses. */
+    public static ServerProcess of(List<String> java, String id, Path data, int httpPort, String raft, Path log) {
+        List<String> arguments =
+                List.of("--id", id, "--data-dir", data.toString(), "--http", "127.0.0.1:" + httpPort, "--raft", raft);
+        return new ServerProcess(id, httpPort, java, arguments, log);
     }
 
     private static List<String> command(List<String> java, String subcommand, List<String> arguments) {
@@ -116,6 +126,7 @@ public final class ServerProcess {
         if (isAlive()) {
             throw new IllegalStateException(id + " is running already");
         }
+        List<String> command = command(java, "server", arguments);
         process = new ProcessBuilder(disk == null ? command : disk.wrap(command))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
@@ -126,7 +137,31 @@ public final class ServerProcess {
 
     /** Adds arguments for later starts. */
     public void addArguments(String... more) {
-        command.addAll(List.of(more));
+        arguments.addAll(List.of(more));
+    }
+
+    /** Returns the arguments of {@code balsa server}. */
+    public List<String> arguments() {
+        return List.copyOf(arguments);
+    }
+
+    /** Runs {@code balsa} with this command from the next start on. */
+    public void useJava(List<String> command) {
+        java = List.copyOf(command);
+    }
+
+    /** Waits until the server is ready, and fails if it exits. */
+    public void awaitReady(KvHttp kv, Duration limit) {
+        Wait.until(this + " is ready", limit, () -> {
+            checkAlive();
+            return kv.isReady(http);
+        });
+    }
+
+    void checkAlive() {
+        if (!isAlive()) {
+            throw new AssertionError(this + " exited with code " + awaitExit());
+        }
     }
 
     public boolean isAlive() {

@@ -3,8 +3,8 @@ package io.balsa.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.Main;
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.LocalNode;
-import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +37,7 @@ final class RecoveryAdviceTest {
             node.start(LocalNode.SOLE_VOTER);
             node.balsa("put", "k", "kept");
             node.stop();
-            ProcessCluster.delete(disk);
+            Directories.delete(disk);
 
             String[] recover = {"recover", "--data-dir=" + node.data, "--raft=" + node.raft, "--yes"};
             for (LocalNode.Run run : List.of(node.check(), node.doctor(), balsa(recover))) {
@@ -65,7 +65,7 @@ final class RecoveryAdviceTest {
             node.balsa("del", "deleted");
             node.balsa("backup", backup);
             node.stop();
-            ProcessCluster.delete(node.data);
+            Directories.delete(node.data);
 
             assertThat(balsa("restore", backup, "--check").output()).contains("It has 1 key at revision 4.");
             assertThat(balsa("restore", backup, "--data-dir=" + node.data, "--raft=" + node.raft)

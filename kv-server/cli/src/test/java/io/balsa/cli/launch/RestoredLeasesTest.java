@@ -12,9 +12,9 @@ import io.balsa.client.ListQuery;
 import io.balsa.client.PreconditionFailedException;
 import io.balsa.kv.CommandVersions;
 import io.balsa.process.Ports;
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.LocalNode;
-import io.balsa.testkit.ProcessCluster;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -136,7 +136,7 @@ final class RestoredLeasesTest {
         }
         node.kill();
         if (command.equals("restore")) {
-            ProcessCluster.delete(node.data);
+            Directories.delete(node.data);
         }
     }
 

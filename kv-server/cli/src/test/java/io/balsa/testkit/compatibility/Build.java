@@ -2,14 +2,14 @@ package io.balsa.testkit.compatibility;
 
 import io.balsa.process.Ports;
 import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A released or current build of the server.
@@ -17,8 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  * @param java the command that runs {@code balsa}
  */
 public record Build(String name, List<String> java) {
-    private static final long READY_NANOS_MAX = 120_000_000_000L;
-    private static final long POLL_NANOS = 20_000_000;
+    private static final String[] MAP_SIZES = {"--log-map-gb", "1", "--state-map-gb", "1"};
 
     /** Returns the build in a {@code kv-server.jar}. */
     public static Build of(String name, Path jar) {
@@ -33,21 +32,19 @@ public record Build(String name, List<String> java) {
     }
 
     public ServerProcess server(String id, Path data, Path log, int httpPort, int raftPort, String... more) {
-        List<String> arguments = new ArrayList<>(List.of(
-                "--id",
-                id,
-                "--data-dir",
-                data.toString(),
-                "--http",
-                "127.0.0.1:" + httpPort,
-                "--raft",
-                "127.0.0.1:" + raftPort,
-                "--log-map-gb",
-                "1",
-                "--state-map-gb",
-                "1"));
-        arguments.addAll(List.of(more));
-        return new ServerProcess(id, httpPort, java, arguments, log);
+        ServerProcess server = ServerProcess.of(java, id, data, httpPort, "127.0.0.1:" + raftPort, log);
+        server.addArguments(MAP_SIZES);
+        server.addArguments(more);
+        return server;
+    }
+
+    /** Returns the settings for three servers of this build, with their data directories and logs in {@code work}. */
+    public ProcessCluster.Builder cluster(Path work) {
+        return ProcessCluster.builder(name)
+                .java(java)
+                .in(work)
+                .options(MAP_SIZES)
+                .waitAtMost(Wait.DEFAULT_MAX);
     }
 
     /** Runs a {@code balsa} command, which must succeed. */
@@ -59,7 +56,7 @@ public record Build(String name, List<String> java) {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            if (!process.waitFor(READY_NANOS_MAX, TimeUnit.NANOSECONDS) || process.exitValue() != 0) {
+            if (!process.waitFor(Wait.DEFAULT_MAX) || process.exitValue() != 0) {
                 throw new AssertionError("balsa " + arguments[0] + " failed: " + Files.readString(log));
             }
         } finally {
@@ -99,22 +96,16 @@ public record Build(String name, List<String> java) {
     }
 
     /** Starts a server and waits until it is ready. */
-    public static void start(ServerProcess server) throws IOException, InterruptedException {
-        KvHttp http = new KvHttp();
+    public static void start(ServerProcess server) throws IOException {
         server.start();
-        await(server + " is ready", () -> {
-            if (!server.isAlive()) {
-                throw new AssertionError(server + " exited with code " + server.awaitExit());
-            }
-            return http.isReady(server.http());
-        });
+        server.awaitReady(new KvHttp(), Wait.DEFAULT_MAX);
     }
 
     /** Overwrites one key until every server has compacted its log, which can take a few MiB of writes. */
-    public static void compactLogs(List<ServerProcess> servers) throws IOException, InterruptedException {
+    public static void compactLogs(List<ServerProcess> servers) {
         KvHttp http = new KvHttp();
         String filler = "x".repeat(64 << 10);
-        await("the logs are compacted", () -> {
+        Wait.until("the logs are compacted", () -> {
             servers.forEach(server -> http.put(server.http(), "filler", filler));
             return servers.stream()
                     .noneMatch(server -> http.status(server.http())
@@ -122,20 +113,5 @@ public record Build(String name, List<String> java) {
                             .equals("1"));
         });
         servers.forEach(server -> http.delete(server.http(), "filler"));
-    }
-
-    /** A condition to wait for. It may throw {@link AssertionError} to fail early. */
-    public interface Condition {
-        boolean isTrue() throws IOException, InterruptedException;
-    }
-
-    public static void await(String what, Condition condition) throws IOException, InterruptedException {
-        long end = System.nanoTime() + READY_NANOS_MAX;
-        while (!condition.isTrue()) {
-            if (System.nanoTime() - end > 0) {
-                throw new AssertionError("timed out waiting for: " + what);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 }

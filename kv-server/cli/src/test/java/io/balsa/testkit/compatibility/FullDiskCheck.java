@@ -1,9 +1,9 @@
 package io.balsa.testkit.compatibility;
 
 import io.balsa.kv.CommandVersions;
-import io.balsa.process.Ports;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +60,7 @@ public final class FullDiskCheck implements AutoCloseable {
     }
 
     private void awaitCommandVersion(ServerProcess server, int version) throws IOException, InterruptedException {
-        Build.await(
+        Wait.until(
                 "command version " + version,
                 () -> String.valueOf(version).equals(http.status(server.http()).get("commandVersion")));
     }
@@ -94,15 +94,14 @@ public final class FullDiskCheck implements AutoCloseable {
     }
 
     public ServerProcess start(Build build) throws IOException, InterruptedException {
-        ServerProcess server = build.server("n1", disk.resolve("data"), log);
+        ServerProcess server = build.server("n1", data(), log);
         Build.start(server);
         return server;
     }
 
-    /** Returns a cluster member that uses this disk. It is not started yet. */
-    public ServerProcess member(String id, int raftPort, String peers) throws IOException {
-        return new Build("today", ServerProcess.java())
-                .server(id, disk.resolve("data"), log, Ports.free(), raftPort, "--peers", peers);
+    /** Returns the data directory of a server on this disk. */
+    public Path data() {
+        return disk.resolve("data");
     }
 
     /** Writes new keys until a write is rejected for lack of space, and returns their number. */
@@ -122,7 +121,7 @@ public final class FullDiskCheck implements AutoCloseable {
         String value = "x".repeat(1_000_000);
         int rejections = http.rejections("space_quota");
         keys = 0;
-        Build.await("the disk is full", () -> {
+        Wait.until("the disk is full", () -> {
             List<CompletableFuture<KvHttp.Outcome>> burst = Stream.generate(
                             () -> http.putAsync(server.http(), key(keys++), value))
                     .limit(BURST_PUTS)
@@ -147,7 +146,7 @@ public final class FullDiskCheck implements AutoCloseable {
     /** Retries a put while the server is busy. Returns false if it is rejected for lack of space. */
     private boolean put(ServerProcess server, String key, String value) throws IOException, InterruptedException {
         int rejections = http.rejections("space_quota");
-        Build.await(
+        Wait.until(
                 key + " is written or rejected",
                 () -> http.put(server.http(), key, value) == KvHttp.Outcome.APPLIED
                         || http.rejections("space_quota") > rejections);
@@ -158,13 +157,13 @@ public final class FullDiskCheck implements AutoCloseable {
         for (int i = from; i < to; i++) {
             String key = key(i);
             if (http.delete(server.http(), key) != KvHttp.Outcome.APPLIED) {
-                Build.await(key + " is deleted", () -> http.delete(server.http(), key) == KvHttp.Outcome.APPLIED);
+                Wait.until(key + " is deleted", () -> http.delete(server.http(), key) == KvHttp.Outcome.APPLIED);
             }
         }
     }
 
     public void awaitWrites(ServerProcess server) throws IOException, InterruptedException {
-        Build.await("writes resume", () -> http.put(server.http(), "resumed", "x") == KvHttp.Outcome.APPLIED);
+        Wait.until("writes resume", () -> http.put(server.http(), "resumed", "x") == KvHttp.Outcome.APPLIED);
     }
 
     /** Checks that these keys kept their values when segment cleaning moved them. */

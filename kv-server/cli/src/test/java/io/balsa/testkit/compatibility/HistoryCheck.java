@@ -1,6 +1,7 @@
 package io.balsa.testkit.compatibility;
 
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class HistoryCheck {
     public static Exchange succeed(ServerProcess server, String request, String body, String... headers)
             throws IOException, InterruptedException {
         List<Exchange> responses = new ArrayList<>();
-        Build.await(request, () -> {
+        Wait.until(request, () -> {
             Exchange response = send(server, request, body, headers);
             if (response.status() / 100 == 4) {
                 throw new AssertionError(request + " failed: " + response.responseBody());

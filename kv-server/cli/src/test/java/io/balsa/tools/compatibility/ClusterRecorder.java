@@ -1,10 +1,11 @@
 package io.balsa.tools.compatibility;
 
-import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.Directories;
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import io.balsa.testkit.compatibility.Build;
 import io.balsa.testkit.compatibility.ClusterExchanges;
-import io.balsa.testkit.compatibility.Directories;
 import io.balsa.testkit.compatibility.Exchange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,16 +21,15 @@ final class ClusterRecorder {
     private ClusterRecorder() {}
 
     static void record(Build released, Path work, Path folder) throws IOException, InterruptedException {
-        List<ServerProcess> servers = ClusterExchanges.cluster(released, work);
-        KvHttp http = new KvHttp();
-        for (ServerProcess server : servers) {
-            server.start();
+        try (ProcessCluster cluster = released.cluster(work).start()) {
+            record(cluster.servers(), work, folder);
         }
-        for (ServerProcess server : servers) {
-            Build.await(server + " is ready", () -> http.isReady(server.http()));
-        }
+    }
+
+    private static void record(List<ServerProcess> servers, Path work, Path folder)
+            throws IOException, InterruptedException {
         ServerProcess leader = servers.get(0);
-        Build.await("n1 leads", () -> ClusterExchanges.transferLeadership(leader, servers));
+        Wait.until("n1 leads", () -> ClusterExchanges.transferLeadership(leader, servers));
         write(leader, "early");
         Exchange.of("GET /v1/kv?prefix=early/", "").succeedAt(servers.get(2));
         servers.get(2).kill();

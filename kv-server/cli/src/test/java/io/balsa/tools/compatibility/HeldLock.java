@@ -1,7 +1,7 @@
 package io.balsa.tools.compatibility;
 
 import io.balsa.testkit.ServerProcess;
-import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.Wait;
 import io.balsa.testkit.compatibility.Exchange;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ final class HeldLock {
     private static Exchange send(List<ServerProcess> servers, Exchange request)
             throws IOException, InterruptedException {
         List<Exchange> responses = new ArrayList<>();
-        Build.await("a server handles " + request.requestLine(), () -> {
+        Wait.until("a server handles " + request.requestLine(), () -> {
             Exchange response = request.sendTo(servers.get(responses.size() % servers.size()));
             responses.add(response);
             return !List.of(307, 503, 504).contains(response.status());

@@ -1,12 +1,13 @@
 package io.balsa.tools.compatibility;
 
 import io.balsa.process.Ports;
+import io.balsa.testkit.Directories;
 import io.balsa.testkit.KvHttp;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import io.balsa.testkit.compatibility.Build;
 import io.balsa.testkit.compatibility.ClusterExchanges;
 import io.balsa.testkit.compatibility.CoordinationData;
-import io.balsa.testkit.compatibility.Directories;
 import io.balsa.testkit.compatibility.Exchange;
 import io.balsa.testkit.compatibility.Releases;
 import java.io.IOException;
@@ -101,7 +102,7 @@ final class Recorder {
         Build.compactLogs(List.of(first));
         ServerProcess second = addMember(first, "killed");
         removeMember(first, "n1");
-        Build.await("n2 leads", () -> "leader".equals(http.status(second.http()).get("role")));
+        Wait.until("n2 leads", () -> "leader".equals(http.status(second.http()).get("role")));
         first.kill();
         write(second, KEYS - 20, KEYS);
         coordination.write(second, "late"); // Stays in the log.
@@ -155,8 +156,8 @@ final class Recorder {
                 "n2", work.resolve(name), work.resolve(name + ".log"), Ports.free(), raftPort, "--join");
         joining.start();
         String member = "{\"id\":\"n2\",\"raftAddress\":\"127.0.0.1:" + raftPort + "\"}";
-        Build.await("n2 is added", () -> status(leader, "POST /v1/cluster/members", member) == 201);
-        Build.await("n2 is a voter", () -> {
+        Wait.until("n2 is added", () -> status(leader, "POST /v1/cluster/members", member) == 201);
+        Wait.until("n2 is a voter", () -> {
             Exchange cluster = send(leader, "GET /v1/cluster", "");
             return cluster.responseBody().contains("\"failureTolerance\":0")
                     && !cluster.responseBody().contains("\"learner\"");
@@ -166,7 +167,7 @@ final class Recorder {
 
     /** Retries the removal, because the previous membership change may not be committed yet. */
     private static void removeMember(ServerProcess leader, String id) throws IOException, InterruptedException {
-        Build.await(id + " is removed", () -> status(leader, "DELETE /v1/cluster/members/" + id, "") == 200);
+        Wait.until(id + " is removed", () -> status(leader, "DELETE /v1/cluster/members/" + id, "") == 200);
     }
 
     /** Creates keys, every third one with an idempotency key, and then overwrites some and deletes some. */

@@ -1,5 +1,6 @@
 package io.balsa.tools.faults;
 
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +64,7 @@ final class DamagedPages implements Scenario {
 
     @Override
     public void round(Trial trial, int number) throws IOException, InterruptedException {
-        Cluster cluster = trial.cluster();
+        ProcessCluster cluster = trial.cluster();
         if (number == 0) {
             victimId = "n" + (1 + random.nextInt(3));
         }
@@ -72,24 +73,26 @@ final class DamagedPages implements Scenario {
                 .findFirst()
                 .orElseThrow();
         Damage damage = trial.isControl() ? Damage.VALUES : Damage.values()[number % Damage.values().length];
-        Path file = cluster.disk(victim).data().resolve(damage.directory).resolve("data.mdb");
+        Path file =
+                trial.testbed().disk(victim).data().resolve(damage.directory).resolve("data.mdb");
         trial.load().awaitAcknowledged(50);
-        awaitCheckpoint(trial, cluster.disk(victim).data().resolve("state").resolve("data.mdb"));
+        awaitCheckpoint(
+                trial, trial.testbed().disk(victim).data().resolve("state").resolve("data.mdb"));
         victim.kill();
-        cluster.expectCorruption(victim);
+        trial.testbed().expectCorruption(victim);
         String where = damage(file, damage);
         trial.load().awaitAcknowledged(50);
-        int before = cluster.log(victim).length();
+        int before = victim.logged().length();
         cluster.start(List.of(victim));
         trial.load().awaitAcknowledged(50);
         trial.load().stop();
         verify(trial, victim, where);
-        boolean found = cluster.log(victim).substring(before).contains(" quarantined its corrupt store in ");
+        boolean found = victim.logged().substring(before).contains(" quarantined its corrupt store in ");
         String what = damage.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         trial.count("damage (" + what + "): " + (found ? "quarantined and resynced" : "only unused space was hit"));
         trial.restartLoad();
-        Cluster.await(victim + " is a voter again", () -> isVoter(cluster.log(victim)));
-        deleteQuarantinedStores(cluster.disk(victim).data());
+        Testbed.await(victim + " is a voter again", () -> isVoter(victim.logged()));
+        deleteQuarantinedStores(trial.testbed().disk(victim).data());
         trial.load().awaitAcknowledged(50);
     }
 
@@ -126,7 +129,7 @@ final class DamagedPages implements Scenario {
     private static void awaitCheckpoint(Trial trial, Path state) throws InterruptedException {
         String value = trial.writeNewKey(trial.cluster().servers()).value(1);
         List<byte[]> metaBefore = new ArrayList<>();
-        Cluster.await("a checkpoint with " + value, () -> {
+        Testbed.await("a checkpoint with " + value, () -> {
             byte[] content = Files.readAllBytes(state);
             byte[] meta = Arrays.copyOf(content, 2 * PAGE_BYTES);
             if (offsets(content, value).isEmpty()) {
@@ -144,12 +147,12 @@ final class DamagedPages implements Scenario {
      */
     private static void verify(Trial trial, ServerProcess victim, String where) throws InterruptedException {
         int before = trial.history().violations().size();
-        Cluster.await("the content of all servers, after damage: " + where, () -> {
+        Testbed.await("the content of all servers, after damage: " + where, () -> {
             if (!victim.isAlive()) {
                 throw new AssertionError(victim + " exited with code " + victim.awaitExit() + " after " + where);
             }
             try {
-                trial.cluster().verify(trial.cluster().servers());
+                trial.testbed().verify(trial.cluster().servers());
                 return true;
             } catch (IOException noResponse) {
                 return false;

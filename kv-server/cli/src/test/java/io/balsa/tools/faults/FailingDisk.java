@@ -1,7 +1,10 @@
 package io.balsa.tools.faults;
 
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -50,10 +53,10 @@ final class FailingDisk implements Scenario {
 
     @Override
     public void round(Trial trial, int number) throws IOException, InterruptedException {
-        Cluster cluster = trial.cluster();
+        ProcessCluster cluster = trial.cluster();
         trial.load().awaitAcknowledged(50);
         ServerProcess leader = cluster.awaitLeader();
-        cluster.expectFailures(leader, FaultyServer.STORAGE_HALT);
+        trial.testbed().expectFailures(leader, FaultyServer.STORAGE_HALT);
         FaultyServer faulty = new FaultyServer(trial, leader);
         if (cause == Cause.IO_ERROR) {
             Process tracer = inject(leader, number % 2 == 0 ? "fdatasync" : "pwrite64");
@@ -64,13 +67,13 @@ final class FailingDisk implements Scenario {
                 tracer.waitFor(10, TimeUnit.SECONDS);
             }
         } else {
-            injectAndCheck(trial, leader, faulty, cluster.disk(leader)::becomeReadOnly);
+            injectAndCheck(trial, leader, faulty, trial.testbed().disk(leader)::becomeReadOnly);
         }
         if (leader.isAlive()) {
             leader.kill();
         }
         if (cause == Cause.READ_ONLY) {
-            cluster.disk(leader).repair();
+            trial.testbed().disk(leader).repair();
         }
         cluster.startAll();
         trial.load().awaitAcknowledged(50);
@@ -83,7 +86,7 @@ final class FailingDisk implements Scenario {
         } else {
             trial.injectAndMeasure(trial.cluster().othersThan(leader), () -> {
                 fault.inject();
-                Cluster.becomesTrue(10_000_000_000L, () -> !leader.isAlive());
+                Wait.becomesTrue(Duration.ofSeconds(10), () -> !leader.isAlive());
             });
         }
         faulty.awaitReaction(false, ENTRIES_MAX);

@@ -18,12 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Faults {
     private static final Path JAR = Path.of("target/kv-server.jar");
-    private static final Path LOGS = Path.of("target/process-logs");
     private static final int ROUNDS = 10;
     private static final int ROUNDS_SHORT = 2;
 
     private final Path work;
-    private final List<Cluster> opened = Collections.synchronizedList(new ArrayList<>());
+    private final List<Testbed> opened = Collections.synchronizedList(new ArrayList<>());
     private final Map<String, Integer> eventCounts = new TreeMap<>();
     private final Map<String, List<Double>> gapsMillis = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
@@ -119,15 +118,15 @@ public final class Faults {
 
     /** Runs the scenarios in sequence, replacing the cluster only after a failure. */
     private void runOnOneCluster(List<Scenario> scenarios, int rounds) throws InterruptedException {
-        Cluster cluster = null;
+        Testbed testbed = null;
         for (Scenario scenario : scenarios) {
             long start = System.nanoTime();
             List<String> violations = new ArrayList<>();
             try {
-                if (cluster == null) {
-                    cluster = start("faults", null);
+                if (testbed == null) {
+                    testbed = start("faults", null);
                 }
-                try (Trial trial = new Trial(cluster, false)) {
+                try (Trial trial = new Trial(testbed, false)) {
                     for (int round = 0; round < rounds; round++) {
                         scenario.round(trial, round);
                     }
@@ -137,8 +136,8 @@ public final class Faults {
             } catch (IOException | AssertionError failure) {
                 violations.add(String.valueOf(failure.getMessage()));
             }
-            if (cluster != null) {
-                violations.addAll(cluster.history().violations());
+            if (testbed != null) {
+                violations.addAll(testbed.history().violations());
             }
             print(
                     "%s %s: %d rounds, %.0f s",
@@ -149,11 +148,11 @@ public final class Faults {
             violations.forEach(violation -> failures.add(scenario.name() + ": " + violation));
             violations.forEach(violation -> print("       %s", violation));
             if (!violations.isEmpty()) {
-                finish(cluster);
-                cluster = null;
+                finish(testbed);
+                testbed = null;
             }
         }
-        finish(cluster);
+        finish(testbed);
     }
 
     private void collectResults(Scenario scenario, Trial trial) {
@@ -165,12 +164,12 @@ public final class Faults {
     }
 
     /** Adds the cluster's counters to the totals, and shuts it down. */
-    private void finish(@Nullable Cluster cluster) {
-        if (cluster != null) {
-            acknowledged += cluster.history().acknowledged();
-            reads += cluster.history().reads();
-            lost += cluster.history().lost();
-            wrong += cluster.history().wrong();
+    private void finish(@Nullable Testbed testbed) {
+        if (testbed != null) {
+            acknowledged += testbed.history().acknowledged();
+            reads += testbed.history().reads();
+            lost += testbed.history().lost();
+            wrong += testbed.history().wrong();
         }
         closeAll();
     }
@@ -181,15 +180,15 @@ public final class Faults {
         Map<String, Integer> controlEvents = Map.of();
         PlantedBug plant = scenario.control();
         try {
-            Cluster cluster = start("control-" + scenario.name(), plant);
-            try (Trial trial = new Trial(cluster, true)) {
+            Testbed testbed = start("control-" + scenario.name(), plant);
+            try (Trial trial = new Trial(testbed, true)) {
                 controlEvents = trial.eventCounts();
                 scenario.round(trial, 0);
                 trial.verify();
             } catch (IOException | AssertionError failure) {
                 violations.add(String.valueOf(failure.getMessage()));
             }
-            violations.addAll(cluster.history().violations());
+            violations.addAll(testbed.history().violations());
         } catch (IOException | AssertionError failure) {
             violations.add(String.valueOf(failure.getMessage()));
         }
@@ -213,7 +212,7 @@ public final class Faults {
         }
     }
 
-    private Cluster start(String name, @Nullable PlantedBug plant) throws IOException, InterruptedException {
+    private Testbed start(String name, @Nullable PlantedBug plant) throws IOException, InterruptedException {
         List<String> java = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
@@ -230,14 +229,17 @@ public final class Faults {
             plant.compile(JAR.toString(), classes);
             java.addAll(List.of("-cp", classes + File.pathSeparator + JAR, "io.balsa.Main"));
         }
-        return Cluster.start(work, LOGS.resolve(name), java, opened);
+        Testbed testbed = new Testbed(name, work, java);
+        opened.add(testbed); // First, so that a partial start is cleaned up too.
+        testbed.start();
+        return testbed;
     }
 
     private void closeAll() {
-        for (Cluster cluster : List.copyOf(opened)) {
+        for (Testbed testbed : List.copyOf(opened)) {
             try {
-                cluster.close();
-                opened.remove(cluster);
+                testbed.close();
+                opened.remove(testbed);
             } catch (IOException | AssertionError failure) {
                 System.err.println("faults: " + failure.getMessage());
             }

@@ -2,7 +2,9 @@ package io.balsa.tools.faults;
 
 import io.balsa.testkit.FailureMonitor;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /** Checks how a server reacts to a disk fault. */
@@ -16,9 +18,9 @@ final class FaultyServer {
     private static final long STALL_NANOS = 4_000_000_000L;
 
     /** Longer than the client timeout, because all writers may be blocked on this server. */
-    private static final long REACTION_NANOS_MAX = 30_000_000_000L;
+    private static final Duration REACTION_MAX = Duration.ofSeconds(30);
 
-    private static final long FAULT_DELAY_NANOS_MAX = 3_000_000_000L;
+    private static final Duration FAULT_DELAY_MAX = Duration.ofSeconds(3);
 
     private final Trial trial;
     private final ServerProcess server;
@@ -33,12 +35,12 @@ final class FaultyServer {
         this.trial = trial;
         this.server = server;
         this.rejectedBefore = trial.cluster().kv().rejections("space_quota");
-        this.loggedBefore = trial.cluster().log(server).length();
+        this.loggedBefore = server.logged().length();
     }
 
     /** Returns the server's output since this object was created. */
     String newOutput() throws IOException {
-        return trial.cluster().log(server).substring(loggedBefore);
+        return server.logged().substring(loggedBefore);
     }
 
     /**
@@ -51,14 +53,14 @@ final class FaultyServer {
     void awaitReaction(boolean mayReject, int entriesMax) throws IOException, InterruptedException {
         isLogStalled();
         // Give the fault time to take effect.
-        Cluster.becomesTrue(FAULT_DELAY_NANOS_MAX, () -> !server.isAlive());
-        long last = trial.cluster().lastLogIndex(server) + entriesMax;
-        boolean reacted = Cluster.becomesTrue(
-                REACTION_NANOS_MAX,
+        Wait.becomesTrue(FAULT_DELAY_MAX, () -> !server.isAlive());
+        long last = trial.testbed().lastLogIndex(server) + entriesMax;
+        boolean reacted = Wait.becomesTrue(
+                REACTION_MAX,
                 () -> !server.isAlive()
                         || (mayReject && rejectsWrites())
-                        || trial.cluster().lastLogIndex(server) > last);
-        if (!reacted || trial.cluster().lastLogIndex(server) > last) {
+                        || trial.testbed().lastLogIndex(server) > last);
+        if (!reacted || trial.testbed().lastLogIndex(server) > last) {
             trial.history().violation("fault ignored: " + server + " serves as if its disk had not failed");
         } else if (server.isAlive()) {
             trial.count(
@@ -81,10 +83,10 @@ final class FaultyServer {
     /** Returns whether the server's log has not grown for a while, although another server's has. */
     private boolean isLogStalled() {
         long now = System.nanoTime();
-        long found = trial.cluster().lastLogIndex(server);
+        long found = trial.testbed().lastLogIndex(server);
         List<ServerProcess> others = trial.cluster().othersThan(server);
         long othersNow =
-                others.stream().mapToLong(trial.cluster()::lastLogIndex).max().orElse(-1);
+                others.stream().mapToLong(trial.testbed()::lastLogIndex).max().orElse(-1);
         if (found != index || indexSinceNanos == 0) {
             index = found;
             indexSinceNanos = now;

@@ -1,9 +1,12 @@
 package io.balsa.tools.faults;
 
 import io.balsa.testkit.KvHttp.Outcome;
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 
 /**
  * Fills the disk of the leader or a follower. Puts must be rejected, reads and deletes must work, and recovery must be
@@ -16,7 +19,7 @@ final class FullDisk implements Scenario {
     private static final int ENTRIES_MAX = 3 * (16 << 20) / VALUE_BYTES;
 
     /** Longer than the checkpoint interval. */
-    private static final long CHECKPOINT_NANOS_MAX = 7_000_000_000L;
+    private static final Duration CHECKPOINT_MAX = Duration.ofSeconds(7);
 
     private static final String WAITS_FOR_SPACE = "Retrying until disk space is available";
 
@@ -42,35 +45,35 @@ final class FullDisk implements Scenario {
 
     @Override
     public void round(Trial trial, int number) throws IOException, InterruptedException {
-        Cluster cluster = trial.cluster();
+        ProcessCluster cluster = trial.cluster();
         trial.load().awaitAcknowledged(50);
         ServerProcess leader = cluster.awaitLeader();
         ServerProcess victim =
                 number % 2 == 0 ? leader : cluster.othersThan(leader).get(0);
         String deleted = "deleted/" + number;
-        Cluster.await("a key to delete", () -> cluster.kv().put(leader.http(), deleted, "x") == Outcome.APPLIED);
+        Testbed.await("a key to delete", () -> cluster.kv().put(leader.http(), deleted, "x") == Outcome.APPLIED);
         trial.load(VALUE_BYTES);
         FaultyServer faulty = new FaultyServer(trial, victim);
         int rejectedBefore = cluster.kv().rejections("space_quota");
-        cluster.disk(victim).fill();
+        trial.testbed().disk(victim).fill();
         boolean nothingLeft = number % 2 == 1 && !trial.isControl();
         if (nothingLeft) {
-            consumeReserve(cluster.disk(victim));
+            consumeReserve(trial.testbed().disk(victim));
         }
         faulty.awaitReaction(true, ENTRIES_MAX);
         if (nothingLeft) {
-            boolean waited = Cluster.becomesTrue(
-                    CHECKPOINT_NANOS_MAX, () -> faulty.newOutput().contains(WAITS_FOR_SPACE));
+            boolean waited =
+                    Wait.becomesTrue(CHECKPOINT_MAX, () -> faulty.newOutput().contains(WAITS_FOR_SPACE));
             trial.count("disk faults: a checkpoint " + (waited ? "waited for disk space" : "reused freed pages"));
         }
         if (!trial.isControl()) {
-            Cluster.await(
+            Testbed.await(
                     victim + " is full, and writes are rejected",
                     () -> !victim.isAlive() || cluster.kv().rejections("space_quota") > rejectedBefore);
-            Cluster.await(
+            Testbed.await(
                     "a delete on a full disk",
                     () -> !victim.isAlive() || cluster.kv().delete(leader.http(), deleted) == Outcome.APPLIED);
-            Cluster.await(
+            Testbed.await(
                     "a read from the full server",
                     () -> !victim.isAlive()
                             || cluster.kv()
@@ -83,7 +86,7 @@ final class FullDisk implements Scenario {
             }
         }
         trial.load(Trial.SMALL_VALUE_BYTES);
-        cluster.disk(victim).drain();
+        trial.testbed().disk(victim).drain();
         if (trial.isControl()) {
             cluster.startAll();
         }
@@ -92,7 +95,7 @@ final class FullDisk implements Scenario {
 
     /** Fills the reserve that the server releases for deletes, and any space that the file system frees late. */
     private static void consumeReserve(LoopDisk disk) throws InterruptedException, IOException {
-        Cluster.await("the reserve is released", () -> {
+        Testbed.await("the reserve is released", () -> {
             disk.fill();
             return Files.notExists(disk.data().resolve("reserve"));
         });

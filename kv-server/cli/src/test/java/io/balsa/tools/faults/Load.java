@@ -86,7 +86,7 @@ final class Load implements AutoCloseable {
     /** Waits until {@code more} additional writes are acknowledged. */
     void awaitAcknowledged(int more) throws InterruptedException {
         long target = history.acknowledged() + more;
-        Cluster.await(more + " more acknowledged writes", () -> {
+        Testbed.await(more + " more acknowledged writes", () -> {
             threads.rethrow();
             return history.acknowledged() >= target;
         });

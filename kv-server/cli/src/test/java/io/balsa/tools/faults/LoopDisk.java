@@ -1,9 +1,11 @@
 package io.balsa.tools.faults;
 
+import io.balsa.testkit.Wait;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,8 +14,9 @@ import java.util.List;
  * {@link #close} unmounts and detaches it.
  */
 public final class LoopDisk implements AutoCloseable {
+    private static final String DATA = "data";
     private static final long IMAGE_BYTES = 1L << 30;
-    private static final long UNMOUNT_NANOS_MAX = 5_000_000_000L;
+    private static final Duration UNMOUNT_MAX = Duration.ofSeconds(5);
 
     /** Calls EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH, which discards all unflushed data. */
     private static final String SHUTDOWN_SCRIPT =
@@ -53,7 +56,12 @@ public final class LoopDisk implements AutoCloseable {
 
     /** Returns the path for a server's data directory. */
     public Path data() {
-        return mountPoint.resolve("data");
+        return mountPoint.resolve(DATA);
+    }
+
+    /** Returns the {@link #data()} of the disk that {@link #create} mounts with these arguments. */
+    static Path data(Path directory, String name) {
+        return directory.resolve(name).resolve(DATA);
     }
 
     private void mount() throws IOException, InterruptedException {
@@ -63,7 +71,7 @@ public final class LoopDisk implements AutoCloseable {
 
     private void unmount() throws IOException, InterruptedException {
         // A killed process may keep its files open for a moment.
-        if (mounted && !Cluster.becomesTrue(UNMOUNT_NANOS_MAX, () -> Shell.succeeds("umount", mountPoint.toString()))) {
+        if (mounted && !Wait.becomesTrue(UNMOUNT_MAX, () -> Shell.succeeds("umount", mountPoint.toString()))) {
             Shell.run("umount", "-l", mountPoint.toString());
         }
         mounted = false;

@@ -1,5 +1,6 @@
 package io.balsa.tools.faults;
 
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class PowerCutAheadOfDisk implements Scenario {
     public void round(Trial trial, int number) throws IOException, InterruptedException {
         for (int cut = 0; cut < CUTS_MAX; cut++) {
             if (!trial.isControl()) { // The control has no flushes to delay.
-                restartWithBackgroundFlushes(trial.cluster());
+                restartWithBackgroundFlushes(trial);
             }
             if (cutAndVerify(trial, number % 2)) {
                 trial.count("power cuts ahead of the leader's disk survived");
@@ -62,16 +63,17 @@ final class PowerCutAheadOfDisk implements Scenario {
         throw new AssertionError("the leader was ahead of its disk in none of " + CUTS_MAX + " power cuts");
     }
 
-    private static void restartWithBackgroundFlushes(Cluster cluster) throws IOException, InterruptedException {
+    private static void restartWithBackgroundFlushes(Trial trial) throws IOException {
+        ProcessCluster cluster = trial.cluster();
         for (ServerProcess server : cluster.servers()) {
             server.kill();
-            server.useDisk(cluster.slowDisk(server));
+            server.useDisk(trial.testbed().slowDisk(server));
             server.disk().delay(DELAY);
         }
         cluster.startAll();
         for (ServerProcess server : cluster.servers()) {
             server.useDisk(null);
-            Cluster.await(
+            Testbed.await(
                     server + " flushes in the background",
                     () -> BACKGROUND_FLUSHES
                             .matcher(
@@ -82,25 +84,25 @@ final class PowerCutAheadOfDisk implements Scenario {
 
     /** Returns whether the leader lost entries that it had applied. */
     private static boolean cutAndVerify(Trial trial, int follower) throws IOException, InterruptedException {
-        Cluster cluster = trial.cluster();
+        ProcessCluster cluster = trial.cluster();
         trial.load().awaitAcknowledged(100);
         ServerProcess leader = cluster.awaitLeader();
-        cluster.slowDisk(leader).delay(LEADER_DELAY);
+        trial.testbed().slowDisk(leader).delay(LEADER_DELAY);
         trial.load().awaitAcknowledged(30);
         long applied = Long.parseLong(cluster.kv().status(leader.http()).getOrDefault("lastApplied", "0"));
-        cluster.cutPower(cluster.servers());
-        cluster.restorePower(cluster.servers());
+        trial.testbed().cutPower(cluster.servers());
+        trial.testbed().restorePower(cluster.servers());
 
         leader.start(); // On its own, it cannot receive the missing entries.
-        Cluster.await(leader + " responds", () -> cluster.lastLogIndex(leader) >= 0);
-        boolean wasAhead = cluster.lastLogIndex(leader) < applied;
+        Testbed.await(leader + " responds", () -> trial.testbed().lastLogIndex(leader) >= 0);
+        boolean wasAhead = trial.testbed().lastLogIndex(leader) < applied;
 
         List<ServerProcess> majority =
                 List.of(leader, cluster.othersThan(leader).get(follower));
         cluster.start(majority);
         trial.load().awaitAcknowledged(20);
         trial.load().stop();
-        cluster.verify(majority);
+        trial.testbed().verify(majority);
         trial.restartLoad();
         cluster.startAll();
         return wasAhead;

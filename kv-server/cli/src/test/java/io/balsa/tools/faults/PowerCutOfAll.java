@@ -1,5 +1,6 @@
 package io.balsa.tools.faults;
 
+import io.balsa.testkit.ProcessCluster;
 import java.io.IOException;
 
 /** Cuts the power of all servers simultaneously. */
@@ -31,14 +32,14 @@ final class PowerCutOfAll implements Scenario {
 
     @Override
     public void round(Trial trial, int number) throws IOException, InterruptedException {
-        Cluster cluster = trial.cluster();
+        ProcessCluster cluster = trial.cluster();
         boolean isLarge = number % 2 == 1;
         if (isLarge) {
             trial.load(LARGE_VALUE_BYTES);
         }
         trial.load().awaitAcknowledged(isLarge ? LARGE_WRITES : 100);
-        cluster.cutPower(cluster.servers());
-        cluster.restorePower(cluster.servers());
+        trial.testbed().cutPower(cluster.servers());
+        trial.testbed().restorePower(cluster.servers());
         if (isLarge) {
             trial.load(Trial.SMALL_VALUE_BYTES);
         }

@@ -1,5 +1,6 @@
 package io.balsa.tools.faults;
 
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.util.List;
@@ -38,10 +39,10 @@ final class PowerCutOfOne implements Scenario {
     }
 
     private static void cutTheLeader(Trial trial) throws IOException, InterruptedException {
-        Cluster cluster = trial.cluster();
+        ProcessCluster cluster = trial.cluster();
         ServerProcess leader = cluster.awaitLeader();
-        trial.injectAndMeasure(cluster.othersThan(leader), () -> cluster.cutPower(List.of(leader)));
-        cluster.restorePower(List.of(leader));
+        trial.injectAndMeasure(cluster.othersThan(leader), () -> trial.testbed().cutPower(List.of(leader)));
+        trial.testbed().restorePower(List.of(leader));
         cluster.startAll();
         trial.count("power cuts of one survived");
     }
@@ -51,7 +52,7 @@ final class PowerCutOfOne implements Scenario {
      * down.
      */
     private static void cutOneOfABareMajority(Trial trial, boolean cutLeader) throws IOException, InterruptedException {
-        Cluster cluster = trial.cluster();
+        ProcessCluster cluster = trial.cluster();
         ServerProcess leader = cluster.awaitLeader();
         List<ServerProcess> followers = cluster.othersThan(leader);
         ServerProcess lagging = followers.get(0);
@@ -59,14 +60,14 @@ final class PowerCutOfOne implements Scenario {
         trial.load().awaitAcknowledged(50);
         ServerProcess victim = cutLeader ? leader : followers.get(1);
         ServerProcess killed = cutLeader ? followers.get(1) : leader;
-        cluster.cutPower(List.of(victim));
+        trial.testbed().cutPower(List.of(victim));
         killed.kill();
-        cluster.restorePower(List.of(victim));
+        trial.testbed().restorePower(List.of(victim));
         cluster.start(List.of(victim, lagging));
         trial.load().awaitAcknowledged(20);
         // Verify now: after a lost write, the third server could halt on the conflict with its own log.
         trial.load().stop();
-        cluster.verify(List.of(victim, lagging));
+        trial.testbed().verify(List.of(victim, lagging));
         trial.restartLoad();
         cluster.startAll();
         trial.count("power cuts of one survived");

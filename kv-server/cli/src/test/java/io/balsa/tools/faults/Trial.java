@@ -4,8 +4,11 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.testkit.History;
 import io.balsa.testkit.History.Register;
 import io.balsa.testkit.KvHttp.Outcome;
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,29 +19,35 @@ import java.util.concurrent.atomic.AtomicLong;
 /** One run of a scenario: the cluster, load and measurements that its rounds share. */
 final class Trial implements AutoCloseable {
     private static final long GAP_NANOS_MAX = 30_000_000_000L;
-    private static final long PROBE_NANOS = 20_000_000;
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(20);
 
-    private final Cluster cluster;
+    private final Testbed testbed;
+    private final ProcessCluster cluster;
     private final boolean control;
     private final List<Double> gapsMillis = new ArrayList<>();
     private final Map<String, Integer> eventCounts = new TreeMap<>();
     private Load load;
 
     /** @param control whether the servers have a planted bug */
-    Trial(Cluster cluster, boolean control) {
-        this.cluster = cluster;
+    Trial(Testbed testbed, boolean control) {
+        this.testbed = testbed;
+        this.cluster = testbed.cluster();
         this.control = control;
-        this.load = Load.start(cluster.kv(), cluster.history(), cluster.servers(), SMALL_VALUE_BYTES);
+        this.load = Load.start(cluster.kv(), testbed.history(), cluster.servers(), SMALL_VALUE_BYTES);
     }
 
     static final int SMALL_VALUE_BYTES = 100;
 
-    Cluster cluster() {
+    Testbed testbed() {
+        return testbed;
+    }
+
+    ProcessCluster cluster() {
         return cluster;
     }
 
     History history() {
-        return cluster.history();
+        return testbed.history();
     }
 
     Load load() {
@@ -52,7 +61,7 @@ final class Trial implements AutoCloseable {
     /** Restarts the load with values of about this size. */
     void load(int valueBytes) throws InterruptedException {
         load.stop();
-        load = Load.start(cluster.kv(), cluster.history(), cluster.servers(), valueBytes);
+        load = Load.start(cluster.kv(), testbed.history(), cluster.servers(), valueBytes);
     }
 
     /** Counts an event for the final report. */
@@ -76,7 +85,7 @@ final class Trial implements AutoCloseable {
 
     Register writeNewKey(List<ServerProcess> servers, int valueBytes) throws InterruptedException {
         List<Register> found = new ArrayList<>();
-        Cluster.await("a write is acknowledged", () -> {
+        Testbed.await("a write is acknowledged", () -> {
             Register register = history().newRegister(valueBytes);
             ServerProcess server = servers.get(ThreadLocalRandom.current().nextInt(servers.size()));
             register.endWrite(cluster.kv().put(server.http(), register.key(), register.beginWrite()));
@@ -112,7 +121,7 @@ final class Trial implements AutoCloseable {
                             acknowledgedAt.compareAndSet(0, System.nanoTime());
                         }
                     });
-            Cluster.becomesTrue(PROBE_NANOS, () -> acknowledgedAt.get() != 0);
+            Wait.becomesTrue(PROBE_INTERVAL, () -> acknowledgedAt.get() != 0);
         }
         gapsMillis.add((acknowledgedAt.get() - start) / 1e6);
     }
@@ -120,13 +129,13 @@ final class Trial implements AutoCloseable {
     /** Stops the load, and checks every server against the history and for crashes. */
     void verify() throws IOException, InterruptedException {
         load.stop();
-        cluster.verify(cluster.servers());
-        cluster.endScenario();
+        testbed.verify(cluster.servers());
+        testbed.endScenario();
     }
 
     /** Restarts the load after it was stopped for verification. */
     void restartLoad() {
-        load = Load.start(cluster.kv(), cluster.history(), cluster.servers(), SMALL_VALUE_BYTES);
+        load = Load.start(cluster.kv(), testbed.history(), cluster.servers(), SMALL_VALUE_BYTES);
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.balsa.testkit.History.Read;
 import io.balsa.testkit.History.Register;
 import io.balsa.testkit.KvHttp;
+import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,14 +62,14 @@ final class UnresponsiveLeader implements Scenario {
 
     @Override
     public void round(Trial trial, int number) throws IOException, InterruptedException {
-        Cluster cluster = trial.cluster();
+        ProcessCluster cluster = trial.cluster();
         trial.load().awaitAcknowledged(50);
         ServerProcess old = cluster.awaitLeader();
         List<ServerProcess> others = cluster.othersThan(old);
         Register register = trial.writeNewKey(cluster.servers());
         openConnections(trial, register, old);
         try {
-            trial.injectAndMeasure(others, () -> stop(cluster, old));
+            trial.injectAndMeasure(others, () -> stop(trial, old));
             ServerProcess successor = cluster.awaitLeader(others);
             // Build a large backlog before the second write. Otherwise, on a busy machine, the old leader can catch up
             // before it handles the first read.
@@ -80,14 +81,14 @@ final class UnresponsiveLeader implements Scenario {
             for (int i = 0; i < READS; i++) {
                 reads.add(readUntilServed(cluster.kv(), register, old, READ_ATTEMPTS));
             }
-            resume(cluster, old);
+            resume(trial, old);
             for (CompletableFuture<Read> read : reads) {
                 if (hasResult(trial, read, Read.WRONG)) {
                     trial.history().violation("stale read after resuming: " + old + " led before " + successor.id());
                 }
             }
         } finally {
-            resume(cluster, old);
+            resume(trial, old);
         }
         cluster.startAll();
         trial.load().awaitAcknowledged(50);
@@ -102,26 +103,26 @@ final class UnresponsiveLeader implements Scenario {
                         : CompletableFuture.completedFuture(read));
     }
 
-    private void stop(Cluster cluster, ServerProcess server) throws IOException, InterruptedException {
+    private void stop(Trial trial, ServerProcess server) throws IOException, InterruptedException {
         if (cause == Cause.PAUSED) {
             server.pause();
         } else {
-            cluster.disk(server).freeze();
+            trial.testbed().disk(server).freeze();
         }
     }
 
-    private void resume(Cluster cluster, ServerProcess server) throws IOException, InterruptedException {
+    private void resume(Trial trial, ServerProcess server) throws IOException, InterruptedException {
         if (cause == Cause.PAUSED) {
             server.resume();
         } else {
-            cluster.disk(server).thaw();
+            trial.testbed().disk(server).thaw();
         }
     }
 
     /** Writes the key a second time. If the outcome is unknown, waits until a read confirms the write. */
     private static void writeAgain(Trial trial, Register register, ServerProcess server) throws InterruptedException {
         KvHttp kv = trial.cluster().kv();
-        Cluster.await("a second write of the key", () -> {
+        Testbed.await("a second write of the key", () -> {
             if (register.isOpen()) {
                 register.endWrite(kv.put(server.http(), register.key(), register.beginWrite()));
             } else {

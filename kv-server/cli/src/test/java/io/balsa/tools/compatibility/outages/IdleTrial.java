@@ -8,7 +8,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.LockInfo;
 import io.balsa.testkit.Terms;
-import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,25 +50,25 @@ final class IdleTrial {
 
     private double confirmedSeconds = NO_LIMIT;
 
-    private IdleTrial(Row row, Servers servers) throws IOException {
+    private IdleTrial(Row row, FaultInjector faults) throws IOException {
         this.row = row;
         prefix = row.name() + "/";
-        proxies = servers.newProxies();
+        proxies = faults.newProxies();
         // The deadline ends before a slow leader's response arrives.
-        impatient = new Application(servers.newProxies().urls(), Duration.ofMillis(1_500));
+        impatient = new Application(faults.newProxies().urls(), Duration.ofMillis(1_500));
         for (int i = 0; i < INSTANCES; i++) {
             instances.add(new Application(proxies.urls(), null));
         }
     }
 
-    static Figures run(Row row, Servers servers) throws Exception {
-        IdleTrial trial = new IdleTrial(row, servers);
+    static Figures run(Row row, FaultInjector faults) throws Exception {
+        IdleTrial trial = new IdleTrial(row, faults);
         try {
-            trial.start(servers);
-            servers.begin(row.fault());
+            trial.start(faults);
+            faults.begin(row.fault());
             trial.endure();
-            servers.end();
-            trial.recover(servers);
+            faults.end();
+            trial.recover(faults);
             return trial.figures;
         } finally {
             trial.impatient.close();
@@ -76,21 +76,21 @@ final class IdleTrial {
         }
     }
 
-    private void start(Servers servers) throws IOException, InterruptedException {
+    private void start(FaultInjector faults) throws IOException, InterruptedException {
         for (int i = 0; i < INSTANCES; i++) {
             instances.get(i).becomeInstance(prefix, "instance" + i, terms::begin);
             // Spreads the renewals, so that the fault meets them in every phase.
             TimeUnit.MILLISECONDS.sleep(TTL.toMillis() / 3 / INSTANCES);
         }
-        try (BalsaClient operator = servers.operator()) {
+        try (BalsaClient operator = faults.operator()) {
             prepare(operator);
         }
     }
 
     private void prepare(BalsaClient operator) throws IOException, InterruptedException {
         operator.put(prefix + "config/before", "");
-        Build.await(prefix + " has started", () -> isConfirmed(operator, "before"));
-        Build.await(prefix + " can acquire a lock", () -> impatient.attempt(prefix + "first", TTL, false));
+        Wait.until(prefix + " has started", () -> isConfirmed(operator, "before"));
+        Wait.until(prefix + " can acquire a lock", () -> impatient.attempt(prefix + "first", TTL, false));
         operator.lock(prefix + "held").ttl(ATTEMPT_TTL).acquire(TTL);
         registrations = registrations(operator);
         candidates = entries(operator, "leader");
@@ -142,11 +142,11 @@ final class IdleTrial {
     }
 
     /** Watches for more than a TTL, so that every lease that is no longer renewed expires. */
-    private void recover(Servers servers) throws IOException, InterruptedException {
-        try (BalsaClient operator = servers.operator()) {
+    private void recover(FaultInjector faults) throws IOException, InterruptedException {
+        try (BalsaClient operator = faults.operator()) {
             operator.put(prefix + "config/after", "");
             long back = System.nanoTime(); // A leader is back once it commits writes.
-            Build.await("the instances are confirmed again", () -> {
+            Wait.until("the instances are confirmed again", () -> {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 terms.poll();
                 if (confirmedSeconds == NO_LIMIT && isConfirmed(operator, "after")) {

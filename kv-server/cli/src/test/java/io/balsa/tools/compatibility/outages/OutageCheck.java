@@ -93,9 +93,10 @@ public final class OutageCheck {
             // Rows share a cluster, because starting one disturbs the others. One that throws leaves it in an unknown
             // state.
             for (Row row = left.poll(); row != null; row = left.poll()) {
-                try (Servers servers = new Servers(server, work, row.name().replace('/', '-'), phase.timeouts)) {
+                try (FaultInjector faults =
+                        new FaultInjector(server, work.resolve(row.name().replace('/', '-')), phase.timeouts)) {
                     for (; row != null; row = left.poll()) {
-                        report(row, row.run(servers));
+                        report(row, row.run(faults));
                     }
                 } catch (Exception | AssertionError failure) {
                     abort(String.valueOf(row), failure);

@@ -15,9 +15,9 @@ final class OutageTest {
     @Test
     @Tag("slow")
     void idleInstancesBackOffAndKeepTheirEntriesWhileAllServersAreDown(@TempDir Path work) throws Exception {
-        try (Servers servers =
-                new Servers(new Build("current", ServerProcess.java()), work, "down", LocalNode.STEADY)) {
-            Figures figures = Row.idle(Fault.DOWN, 20).run(servers);
+        try (FaultInjector faults =
+                new FaultInjector(new Build("current", ServerProcess.java()), work, LocalNode.STEADY)) {
+            Figures figures = Row.idle(Fault.DOWN, 20).run(faults);
 
             assertThat(figures.missedCounts()).isEmpty();
         }

@@ -30,12 +30,12 @@ final class Proxies implements AutoCloseable {
 
     final AtomicLong connections = new AtomicLong();
 
-    private final Servers servers;
+    private final FaultInjector faults;
     private final Map<ServerProcess, HttpProxy> proxies = new LinkedHashMap<>();
 
-    Proxies(Servers servers) throws IOException {
-        this.servers = servers;
-        for (ServerProcess server : servers.all) {
+    Proxies(FaultInjector faults) throws IOException {
+        this.faults = faults;
+        for (ServerProcess server : faults.cluster.servers()) {
             proxies.put(server, new HttpProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> {
                 connections.incrementAndGet();
                 return (request, client) -> pass(request, client, server);
@@ -52,7 +52,7 @@ final class Proxies implements AutoCloseable {
         requests.merge(request.method() + " " + request.path().replaceFirst("^(/v1/[^/]+).*", "$1"), 1L, Long::sum);
         awaitLink(server, client);
         try (HttpProxy.Response response = client.send(server.http().getPort(), withoutTopologyEvents(request))) {
-            if (servers.has(Fault.SLOW, server)) {
+            if (faults.has(Fault.SLOW, server)) {
                 TimeUnit.MILLISECONDS.sleep(LATE_MILLIS);
             }
             awaitLink(server, client);
@@ -68,7 +68,7 @@ final class Proxies implements AutoCloseable {
     }
 
     private void awaitLink(ServerProcess server, HttpProxy.Link client) throws InterruptedException {
-        while (servers.has(Fault.CUT, server)) {
+        while (faults.has(Fault.CUT, server)) {
             if (!client.isOpen()) {
                 throw new InterruptedException("the client has closed the connection");
             }

@@ -1,6 +1,6 @@
 package io.balsa.tools.compatibility.outages;
 
-import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.Wait;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,22 +33,22 @@ final class PutTrial {
         writing = CompletableFuture.runAsync(() -> write(name), task -> new Thread(task).start());
     }
 
-    static Figures run(Row row, Servers servers) throws Exception {
-        try (Application client = new Application(servers.urls(), null)) {
-            return new PutTrial(client, row.name()).endure(row.fault(), servers);
+    static Figures run(Row row, FaultInjector faults) throws Exception {
+        try (Application client = new Application(faults.cluster.urls(), null)) {
+            return new PutTrial(client, row.name()).endure(row.fault(), faults);
         }
     }
 
-    private Figures endure(Fault fault, Servers servers) throws Exception {
+    private Figures endure(Fault fault, FaultInjector faults) throws Exception {
         try {
             for (int round = 0; round < ROUNDS; round++) {
-                servers.start();
+                faults.cluster.startAll();
                 awaitPuts();
                 longestNanos.set(0);
-                servers.begin(fault);
+                faults.begin(fault);
                 awaitPuts();
                 outageMillis.add(TimeUnit.NANOSECONDS.toMillis(longestNanos.get()));
-                servers.end();
+                faults.end();
             }
             return figures();
         } finally {
@@ -74,7 +74,7 @@ final class PutTrial {
 
     private void awaitPuts() throws IOException, InterruptedException {
         puts.set(0);
-        Build.await("puts succeed", () -> puts.get() >= PUTS_BETWEEN_STEPS);
+        Wait.until("puts succeed", () -> puts.get() >= PUTS_BETWEEN_STEPS);
     }
 
     private Figures figures() {

@@ -54,12 +54,12 @@ record Row(Kind kind, Fault fault, int seconds) {
         return seconds > IdleTrial.TTL.toSeconds();
     }
 
-    Figures run(Servers servers) throws Exception {
-        servers.start();
+    Figures run(FaultInjector faults) throws Exception {
+        faults.cluster.startAll();
         return switch (kind) {
-            case IDLE -> IdleTrial.run(this, servers);
-            case WAITER -> WaiterTrial.run(this, servers);
-            case PUT -> PutTrial.run(this, servers);
+            case IDLE -> IdleTrial.run(this, faults);
+            case WAITER -> WaiterTrial.run(this, faults);
+            case PUT -> PutTrial.run(this, faults);
         };
     }
 }

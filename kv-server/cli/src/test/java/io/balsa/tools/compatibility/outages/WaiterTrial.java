@@ -1,7 +1,7 @@
 package io.balsa.tools.compatibility.outages;
 
 import io.balsa.client.BalsaClient;
-import io.balsa.testkit.compatibility.Build;
+import io.balsa.testkit.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +19,13 @@ final class WaiterTrial {
 
     private WaiterTrial() {}
 
-    static Figures run(Row row, Servers servers) throws Exception {
-        List<String> endpoints = servers.newProxies().urls();
+    static Figures run(Row row, FaultInjector faults) throws Exception {
+        List<String> endpoints = faults.newProxies().urls();
         List<Application> clients = new ArrayList<>();
         List<Long> holders = new ArrayList<>();
         List<CompletableFuture<Long>> learned = new ArrayList<>();
         try {
-            try (BalsaClient operator = servers.operator()) {
+            try (BalsaClient operator = faults.operator()) {
                 for (int i = 0; i < WAITERS; i++) {
                     String name = row.name() + "/" + i;
                     var lock = operator.lock(name).ttl(TTL.multipliedBy(10));
@@ -33,19 +33,19 @@ final class WaiterTrial {
                     Application waiter = new Application(endpoints, null);
                     clients.add(waiter);
                     learned.add(waiter.acquire(name, TTL).thenApply(held -> System.nanoTime()));
-                    Build.await(
+                    Wait.until(
                             name + " has a waiter",
                             () -> !lock.info().orElseThrow().queue().isEmpty());
                     TimeUnit.MILLISECONDS.sleep(STAGGER.toMillis());
                 }
             }
-            servers.begin(row.fault());
+            faults.begin(row.fault());
             long begin = System.nanoTime();
-            try (BalsaClient operator = servers.operator()) {
+            try (BalsaClient operator = faults.operator()) {
                 holders.stream().map(operator::endLeaseAsync).toList().forEach(CompletableFuture::join);
             }
-            Build.await("every waiter has its lock", () -> learned.stream().allMatch(CompletableFuture::isDone));
-            servers.end();
+            Wait.until("every waiter has its lock", () -> learned.stream().allMatch(CompletableFuture::isDone));
+            faults.end();
             return figures(learned.stream()
                     .map(nanos -> (nanos.join() - begin) / 1e9)
                     .sorted()

@@ -1,4 +1,4 @@
-package io.balsa.testkit.compatibility;
+package io.balsa.testkit;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,7 +59,7 @@ public final class Directories {
             all = tree.sorted(Comparator.reverseOrder()).toList();
         }
         for (Path each : all) {
-            Files.delete(each);
+            Files.deleteIfExists(each);
         }
     }
 }
