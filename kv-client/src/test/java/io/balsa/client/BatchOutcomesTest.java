@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.balsa.client.FakeServer.Request;
 import io.balsa.client.FakeServer.Response;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +23,40 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** That each call of a batch ends as it would have alone, whatever becomes of the batch. */
 @Timeout(30)
 final class BatchOutcomesTest extends BatchFixture {
+    private static final Duration TICK = Duration.ofMillis(1);
+
+    private final ManualClock clock = new ManualClock();
+    private volatile CountDownLatch firstResponse = releaseFirst;
+
+    /**
+     * Stops the clients' clock while the first response is held. Otherwise, a stall of the test's thread would let the
+     * first request time out of its slot, and split the batch.
+     */
+    @BeforeEach
+    void runClockOnceTheFirstResponseIsReleased() {
+        ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();
+        opened.add(ticks);
+        var _ = ticks.scheduleWithFixedDelay(
+                () -> clock.advance(firstResponse.getCount() == 0 ? TICK : Duration.ZERO),
+                0,
+                TICK.toNanos(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    FakeServer serverHoldingFirstResponse(CountDownLatch arrived, CountDownLatch release, FakeServer.Script next)
+            throws Exception {
+        firstResponse = release;
+        return super.serverHoldingFirstResponse(arrived, release, next);
+    }
+
+    @Override
+    public BalsaClient client(String... urls) {
+        BalsaClient client = clock.client(urls).writeSessions(usesSessions).build();
+        opened.addFirst(client);
+        return client;
+    }
+
     @Test
     void everyCallGetsItsOwnResultOrError() throws Exception {
         FakeServer server = serverHoldingFirstResponse(request -> Response.json(
