@@ -109,7 +109,7 @@ final class CorruptStoreRecoveryTest {
     }
 
     private static String number(ProcessCluster cluster, ServerProcess server, String field) {
-        return Objects.requireNonNullElse(cluster.kv().status(server.http()).get(field), "no answer");
+        return Objects.requireNonNullElse(cluster.status(server).get(field), "missing");
     }
 
     @Test

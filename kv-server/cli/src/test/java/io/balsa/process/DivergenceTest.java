@@ -79,6 +79,6 @@ final class DivergenceTest {
     }
 
     private static long number(ProcessCluster cluster, ServerProcess server, String field) {
-        return Long.parseLong(cluster.kv().status(server.http()).getOrDefault(field, "-1"));
+        return Long.parseLong(cluster.status(server).getOrDefault(field, "-1"));
     }
 }

@@ -48,14 +48,14 @@ final class LargeSnapshotTest {
         try (ProcessCluster cluster = ProcessCluster.start("large-snapshot", 3, "standard")) {
             ServerProcess leader = cluster.awaitLeader();
             ServerProcess follower = cluster.othersThan(leader).get(0);
-            long lastLogIndex = Long.parseLong(status(cluster, follower).get("lastLogIndex"));
+            long lastLogIndex = Long.parseLong(cluster.status(follower).get("lastLogIndex"));
             follower.kill();
             long loadStart = System.nanoTime();
             load(leader.http(), mib * (1 << 20) / VALUE_BYTES);
             print("%d MiB were written in %.0f s", mib, seconds(loadStart));
-            assertThat(Long.parseLong(status(cluster, leader).get("firstLogIndex")))
+            assertThat(Long.parseLong(cluster.status(leader).get("firstLogIndex")))
                     .isGreaterThan(lastLogIndex + 1);
-            String term = status(cluster, leader).get("term");
+            String term = cluster.status(leader).get("term");
 
             try (Writers writers = Writers.start(cluster, 3)) {
                 writers.awaitApplied(200);
@@ -72,14 +72,14 @@ final class LargeSnapshotTest {
                             if (!cluster.kv().isReady(follower.http())) {
                                 return false;
                             }
-                            Map<String, String> status = status(cluster, follower);
+                            Map<String, String> status = cluster.status(follower);
                             return Long.parseLong(status.get("firstLogIndex")) > lastLogIndex + 1;
                         });
                 double taken = seconds(start);
                 writers.awaitApplied(200);
                 print("caught up %.1f s after its start: %.0f MiB/s", taken, mib / taken);
                 print("the leader's slowest turn took up to %s", slowest(before, turns(leader)));
-                assertThat(status(cluster, leader)).containsEntry("term", term).containsEntry("role", "leader");
+                assertThat(cluster.status(leader)).containsEntry("term", term).containsEntry("role", "leader");
                 writers.stop();
                 writers.verify(cluster);
             }
@@ -130,10 +130,6 @@ final class LargeSnapshotTest {
             }
         }
         throw new AssertionError(key + " is not taken");
-    }
-
-    private static Map<String, String> status(ProcessCluster cluster, ServerProcess server) {
-        return cluster.kv().status(server.http());
     }
 
     /** How many turns took at most so many seconds. */

@@ -30,12 +30,10 @@ final class LeaseTest {
         try (ProcessCluster cluster = ProcessCluster.start("lease", 3, "lan", "--read-leases")) {
             KvHttp kv = cluster.kv();
             for (int round = 0; round < ROUNDS; round++) {
-                assertThat(kv.put(cluster.awaitLeader().http(), "lease", "old-" + round))
-                        .isEqualTo(KvHttp.Outcome.APPLIED);
+                put(cluster, cluster.servers(), "old-" + round);
                 ServerProcess paused = awaitLeaseHolder(cluster);
                 paused.pause();
-                ServerProcess successor = cluster.awaitLeader(cluster.othersThan(paused));
-                assertThat(kv.put(successor.http(), "lease", "new-" + round)).isEqualTo(KvHttp.Outcome.APPLIED);
+                put(cluster, cluster.othersThan(paused), "new-" + round);
                 List<CompletableFuture<KvHttp.Response>> current = new ArrayList<>();
                 List<CompletableFuture<KvHttp.Response>> stale = new ArrayList<>();
                 for (int i = 0; i < READS; i++) {
@@ -56,6 +54,17 @@ final class LeaseTest {
         assertThat(oldValues)
                 .as("the same moments show old values to whoever asks for no more")
                 .isPositive();
+    }
+
+    /** Retries a write that an election has rejected. One with an unknown outcome could overwrite a later value. */
+    private static void put(ProcessCluster cluster, List<ServerProcess> among, String value) {
+        KvHttp.Outcome outcome = await("a leader accepts " + value)
+                .atMost(LEASE_MAX)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> cluster.kv().put(cluster.awaitLeader(among).http(), "lease", value),
+                        result -> result != KvHttp.Outcome.NOT_APPLIED);
+        assertThat(outcome).isEqualTo(KvHttp.Outcome.APPLIED);
     }
 
     private static void assertNewOrRejected(CompletableFuture<KvHttp.Response> read, String expected)
@@ -101,7 +110,7 @@ final class LeaseTest {
             ServerProcess leader = cluster.awaitLeader();
             assertThat(kv.put(leader.http(), "lease", "x")).isEqualTo(KvHttp.Outcome.APPLIED);
             assertThat(kv.leaseReadConsistency(leader.http(), "lease")).isEqualTo("linearizable");
-            assertThat(kv.status(leader.http()))
+            assertThat(cluster.status(leader))
                     .containsEntry("readLeases", "false")
                     .containsEntry("holdsLease", "false");
         }

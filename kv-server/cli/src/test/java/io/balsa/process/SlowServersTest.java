@@ -106,7 +106,7 @@ final class SlowServersTest {
             await().atMost(LONG)
                     .untilAsserted(() -> assertThat(findings(other)).containsExactly("member-stuck " + hung.id()));
             assertThat(findings(hung)).containsExactly("member-stuck " + hung.id());
-            assertThat(kv.status(hung.http())).containsEntry("role", "follower");
+            assertThat(cluster.status(hung)).containsEntry("role", "follower");
             assertThat(kv.isReady(hung.http())).isFalse();
             assertThat(kv.put(hung.http(), "key", "rejected")).isEqualTo(KvHttp.Outcome.NOT_APPLIED);
             assertThat(kv.read(hung.http(), "/v1/kv/key").body()).contains("this server is stuck");

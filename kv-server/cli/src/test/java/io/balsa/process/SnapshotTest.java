@@ -6,7 +6,6 @@ import io.balsa.testkit.ProcessCluster;
 import io.balsa.testkit.ServerProcess;
 import io.balsa.testkit.Writers;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,11 +48,7 @@ final class SnapshotTest {
         }
     }
 
-    private static Map<String, String> status(ProcessCluster cluster, ServerProcess server) {
-        return cluster.kv().status(server.http());
-    }
-
     private static long number(ProcessCluster cluster, ServerProcess server, String field) {
-        return Long.parseLong(status(cluster, server).getOrDefault(field, "-1"));
+        return Long.parseLong(cluster.status(server).getOrDefault(field, "-1"));
     }
 }

@@ -44,10 +44,13 @@ final class Crowd {
     private final Map<String, ByteBuffer> bodies = new HashMap<>();
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(256 << 10);
     private final Map<String, Integer> outcomes = new TreeMap<>();
+    private final boolean isUntimed;
     private int open;
+    private long deadlineNanos;
 
-    private Crowd(Case request) {
+    private Crowd(Case request, boolean isUntimed) {
         this.request = request;
+        this.isUntimed = isUntimed;
     }
 
     private ByteBuffer encode(String body) {
@@ -56,10 +59,14 @@ final class Crowd {
         return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
     }
 
-    /** Returns how often each outcome occurred, such as {@code 200} or {@code 429 busy}. */
-    static Map<String, Integer> send(Case request, int clients, Pace pace, int port, Runnable trigger)
-            throws IOException {
-        Crowd crowd = new Crowd(request);
+    /**
+     * Returns how often each outcome occurred, such as {@code 200} or {@code 429 busy}.
+     *
+     * @param isUntimed whether the timeout limits the time between two responses, instead of that of all responses
+     */
+    static Map<String, Integer> send(
+            Case request, int clients, Pace pace, int port, boolean isUntimed, Runnable trigger) throws IOException {
+        Crowd crowd = new Crowd(request, isUntimed);
         try (Selector selector = Selector.open()) {
             List<Connection> connections = new ArrayList<>();
             for (int client = 0; client < clients; client++) {
@@ -75,7 +82,8 @@ final class Crowd {
         long start = System.nanoTime();
         long triggerAt = start + TRIGGER_AFTER.toNanos();
         CompletableFuture<Void> triggered = CompletableFuture.completedFuture(null);
-        while (open > 0 && System.nanoTime() - start < TIMEOUT.toNanos()) {
+        deadlineNanos = start + TIMEOUT.toNanos();
+        while (open > 0 && System.nanoTime() - deadlineNanos < 0) {
             if (System.nanoTime() - triggerAt > 0 && triggered.isDone()) {
                 triggered = CompletableFuture.runAsync(trigger);
                 triggerAt += 2 * PACED.toNanos(); // Repeat it for watches that started late.
@@ -178,6 +186,9 @@ final class Crowd {
                 return;
             }
             open--;
+            if (isUntimed) {
+                deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+            }
             outcomes.merge(outcome, 1, Integer::sum);
             try {
                 socket.close();

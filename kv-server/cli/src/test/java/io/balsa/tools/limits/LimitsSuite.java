@@ -218,7 +218,7 @@ public final class LimitsSuite {
         Map<Double, Long> turnsBefore = cluster.turns(port);
         int target = ETCD_PORT == 0 ? port : cluster.port(ETCD_PORT, request.atFollower());
         Map<String, Integer> outcomes = Crowd.send(
-                request, CLIENTS, pace, target, () -> request.trigger().accept(client));
+                request, CLIENTS, pace, target, UNTIMED, () -> request.trigger().accept(client));
         sampleMemory();
         client.put("drained", "", CallOption.exactlyOnce());
         long elections = cluster.term() - term;
