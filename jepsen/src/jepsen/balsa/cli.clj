@@ -70,7 +70,8 @@
    [nil "--seed N" "Seed for generating operations and faults (default: random)"
     :parse-fn parse-long :validate [some? "must be an integer"]]
    [nil "--only TEXTS" "Run only the controls whose name contains one of these comma-separated strings"
-    :default [""] :default-desc "" :parse-fn #(str/split % #",")]
+    :default [""] :default-desc "" :parse-fn #(str/split % #",")
+    :validate [#(every? (comp seq controls/matching vector) %) "each text must be part of a control's name"]]
    (number "--port N" "HTTP port for the serve command" 8080 65535)
    ["-h" "--help" "Show this help"]])
 

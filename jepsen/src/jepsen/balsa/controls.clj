@@ -185,10 +185,14 @@
       (println (str "SKIPPED: " bug ": " obstacle)))
     (not obstacle)))
 
+(defn matching
+  "Returns the controls whose name contains one of the strings."
+  [texts]
+  (filter (fn [[bug]] (some #(str/includes? bug %) texts)) controls))
+
 (defn run-all!
   "Runs each control whose name contains one of the --only strings. Returns true if at least one control ran, and every
   control that ran detected its bug."
   [{:keys [only] :as opts}]
-  (let [chosen (filter (fn [[bug]] (some #(str/includes? bug %) only)) controls)
-        found (mapv #(find! opts %) (filter #(runs-here? opts %) chosen))]
+  (let [found (mapv #(find! opts %) (filter #(runs-here? opts %) (matching only)))]
     (and (boolean (seq found)) (every? true? found))))

@@ -1,6 +1,6 @@
 (ns jepsen.balsa.cli-test
   "Tests that the command line rejects invalid options before it starts a server."
-  (:require [clojure.test :refer [are deftest]]
+  (:require [clojure.test :refer [are deftest is]]
             [jepsen.balsa.cli :as cli]))
 
 (defn- rejection
@@ -15,3 +15,6 @@
     #"must have the form FIRST-LAST" "27000"
     #"must be ascending" "27999-27000"
     #"is too small" "27000-27010"))
+
+(deftest a-text-that-selects-no-control-is-rejected
+  (is (re-find #"each text must be part of" (rejection 2 "controls" "--only" "half of the servers,renamed bug"))))
