@@ -57,7 +57,7 @@ final class ClientSimulationTest {
 
     @Test
     @Tag("slow")
-    void probesOnASlowLinkMayExceedATightDeadline() throws Exception {
+    void getThroughAHostNameMeetsATightDeadlineOnASlowLink() throws Exception {
         run(LongStream.of(38_223_383));
     }
 

@@ -59,13 +59,10 @@ final class Hindrances {
     }
 
     private void slowLink(BalsaClient visitor) {
-        // Exempt, by "TLS" in the client's guide: probing a name's addresses for a new connection is a further slow
-        // step.
-        CallOption deadline = network.route == Network.Route.NAME ? AMPLE : TIGHT;
         network.latencyMillis = SLOW_MILLIS;
         mustSucceed(() -> {
             write(visitor, "slow", AMPLE);
-            visitor.getAsync(world.prefix + "visitor/slow", deadline).join();
+            visitor.getAsync(world.prefix + "visitor/slow", TIGHT).join();
         });
         network.latencyMillis = 0;
     }
