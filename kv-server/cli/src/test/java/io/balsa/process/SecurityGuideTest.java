@@ -23,9 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @EnabledOnOs(OS.LINUX)
 final class SecurityGuideTest {
-    /** On a busy machine, the first TLS handshake of a new JVM can outlast the commands' default timeout. */
-    private static final String LONG_TIMEOUT = "balsa() { command balsa \"$@\" --timeout 1m; }\n";
-
     private final List<Process> started = new ArrayList<>();
 
     @TempDir
@@ -58,7 +55,7 @@ final class SecurityGuideTest {
         for (int host = 1; host <= 3; host++) {
             start(shell, "ID=n" + host + " IP=127.0.0." + host + "\n" + blocks.get(1), "n" + host + ".log");
         }
-        String output = run(shell, LONG_TIMEOUT + blocks.get(2) + """
+        String output = run(shell, blocks.get(2) + """
                 echo "read $(balsa get app/greeting --token-file app.token)"
                 balsa put other value --token-file app.token || echo "rejected another key"
                 unset BALSA_TOKEN_FILE
