@@ -26,8 +26,15 @@ record AdapterDriver(List<KeyValues> adapters, String prefix, Values values) imp
     public void start(int client, Kind kind, long key, Completion completion) {
         switch (kind) {
             case PUT -> Outcomes.report(adapter(client).put(key(key), values.next()), completion);
-            case GET -> Outcomes.report(adapter(client).get(key(key)), completion);
+            case GET -> Outcomes.report(adapter(client).get(key(key)).thenAccept(this::checkFound), completion);
             case UPDATE, LIST -> completion.failed("not supported");
+        }
+    }
+
+    /** A missing key reads as an empty value, and would be faster than a real one. */
+    private void checkFound(byte[] value) {
+        if (value.length == 0 && values.lengthBytes() > 0) {
+            throw new IllegalStateException("the key is missing");
         }
     }
 

@@ -24,6 +24,10 @@ public final class Values {
         }
     }
 
+    public int lengthBytes() {
+        return base.length;
+    }
+
     /** Sets an ASCII prefix for all later values, to distinguish them from earlier ones. It must fit in a value. */
     public void beginWith(String text) {
         if (text.length() > base.length) {

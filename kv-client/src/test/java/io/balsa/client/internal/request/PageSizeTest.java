@@ -34,8 +34,10 @@ final class PageSizeTest {
         var _ = grown.read(size -> size);
 
         assertThatThrownBy(() -> grown.read(failingAbove(0, "compacted"))).hasMessage("too large");
-        assertThatThrownBy(() -> new PageSize(options).read(failingAbove(0, "deadline"))).hasMessage("too large");
-        assertThatThrownBy(() -> new PageSize(500, options).read(failingAbove(0, "deadline"))).hasMessage("too large");
+        assertThatThrownBy(() -> new PageSize(options).read(failingAbove(0, "deadline")))
+                .hasMessage("too large");
+        assertThatThrownBy(() -> new PageSize(500, options).read(failingAbove(0, "deadline")))
+                .hasMessage("too large");
         assertThat(requested).containsExactly(1_000, 100, 500);
     }
 
@@ -43,7 +45,8 @@ final class PageSizeTest {
     void slowPagesDoNotGrow() {
         PageSize size = new PageSize(options(Duration.ofNanos(1)));
 
-        assertThat(List.of(size.read(first -> first), size.read(second -> second))).containsExactly(100, 100);
+        assertThat(List.of(size.read(first -> first), size.read(second -> second)))
+                .containsExactly(100, 100);
     }
 
     private IntFunction<Integer> failingAbove(int sizeMax, String code) {
