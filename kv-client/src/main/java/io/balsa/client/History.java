@@ -97,7 +97,7 @@ public final class History {
      */
     public Stream<KeyVersion> versions(Key key, CallOption... options) {
         ReadSeries pages = new ReadSeries(calls);
-        PageSize pageSize = new PageSize(resolve(options));
+        PageSize pageSize = PageSize.lazy(PageSize.DEFAULT, resolve(options));
         Function<@Nullable String, VersionPage> fetch = cursor ->
                 pageSize.read(size -> pages.await(HistoryCalls.versions(key, size, cursor, resolve(options))));
         return Stream.iterate(

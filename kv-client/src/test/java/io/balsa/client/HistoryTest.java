@@ -106,7 +106,7 @@ final class HistoryTest {
                         ? "{\"items\":[{\"type\":\"put\",\"revision\":40," + fields("a", "x", 40) + "}],\"oldest\":45}"
                         : "{\"items\":[{\"type\":\"delete\",\"revision\":58,\"key\":\"a\",\"expired\":true}],"
                                 + "\"more\":true,\"cursor\":\"c\",\"oldest\":45}"));
-        assertThat(client.history().versions("a", CallOption.deadline(Duration.ofMinutes(1))))
+        assertThat(client.history().versions("a", CallOption.deadline(Duration.ofHours(1))))
                 .containsExactly(new KeyVersion(58, null, true), new KeyVersion(40, KeyValue.of("a", "x", 40), false));
         assertThat(requests())
                 .containsExactly(

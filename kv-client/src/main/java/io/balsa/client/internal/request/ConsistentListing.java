@@ -70,7 +70,7 @@ public final class ConsistentListing {
         this.reads = new ReadSeries(calls);
         this.exceptions = calls.exceptions();
         this.query = Objects.requireNonNull(query, "query is null");
-        this.pageSize = new PageSize(query.pageSize(), options);
+        this.pageSize = PageSize.whole(query.pageSize(), options);
         this.options = options;
         this.mayReadStale = options.consistency() == Consistency.LINEARIZABLE;
         this.linearizable = options.withConsistency(Consistency.LINEARIZABLE);

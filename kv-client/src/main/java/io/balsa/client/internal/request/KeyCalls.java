@@ -166,7 +166,7 @@ public final class KeyCalls {
     /** Fetches the first page immediately, and the others on demand. */
     public static Stream<KeyValue> allPages(ListQuery query, CallOptions options, Function<ListQuery, Page> fetch) {
         PageSize pageSize =
-                new PageSize(Objects.requireNonNull(query, "query is null").pageSize(), options);
+                PageSize.lazy(Objects.requireNonNull(query, "query is null").pageSize(), options);
         Function<ListQuery, Page> read = next -> pageSize.read(size -> fetch.apply(next.withPageSize(size)));
         return Stream.iterate(
                         read.apply(query),

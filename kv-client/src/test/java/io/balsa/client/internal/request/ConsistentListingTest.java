@@ -30,7 +30,7 @@ final class ConsistentListingTest {
     private final BalsaClient client = BalsaClient.builder()
             .endpoints(server.url())
             .discovery(false)
-            .deadline(Duration.ofMinutes(1))
+            .deadline(Duration.ofHours(1))
             .build();
 
     ConsistentListingTest() throws Exception {}

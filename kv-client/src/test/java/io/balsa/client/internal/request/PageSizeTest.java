@@ -1,62 +1,47 @@
 package io.balsa.client.internal.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.balsa.client.BalsaClient;
 import io.balsa.client.ClientInternals;
-import io.balsa.client.NotAppliedException;
 import io.balsa.client.internal.call.CallOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** When the pages of a listing grow, and when they return to the default size. */
+/** When the pages of a listing grow. */
 final class PageSizeTest {
-    private final List<Integer> requested = new ArrayList<>();
-
     @Test
-    void grownPageThatTimesOutIsReadAtTheDefaultSizeLikeAllLaterOnes() {
-        PageSize size = new PageSize(options(Duration.ofHours(1)));
-
-        for (int page = 0; page < 4; page++) {
-            assertThat(size.read(failingAbove(100, "deadline"))).isEqualTo(100);
-        }
-        assertThat(requested).containsExactly(100, 1_000, 100, 100, 100);
-    }
-
-    @Test
-    void otherFailuresAreNotRepeated() {
+    void onlyTheDefaultSizeGrows() {
         CallOptions options = options(Duration.ofHours(1));
-        PageSize grown = new PageSize(options);
-        var _ = grown.read(size -> size);
 
-        assertThatThrownBy(() -> grown.read(failingAbove(0, "compacted"))).hasMessage("too large");
-        assertThatThrownBy(() -> new PageSize(options).read(failingAbove(0, "deadline")))
-                .hasMessage("too large");
-        assertThatThrownBy(() -> new PageSize(500, options).read(failingAbove(0, "deadline")))
-                .hasMessage("too large");
-        assertThat(requested).containsExactly(1_000, 100, 500);
+        assertThat(sizes(PageSize.whole(100, options), Duration.ZERO)).containsExactly(100, 1_000);
+        assertThat(sizes(PageSize.lazy(100, options), Duration.ZERO)).containsExactly(100, 1_000);
+        assertThat(sizes(PageSize.lazy(99, options), Duration.ZERO)).containsExactly(99, 99);
     }
 
     @Test
-    void slowPagesDoNotGrow() {
-        PageSize size = new PageSize(options(Duration.ofNanos(1)));
+    void lazyListingNeedsAFasterLinkToGrow() {
+        CallOptions options = options(Duration.ofMinutes(1));
+        Duration page = Duration.ofMillis(61);
 
-        assertThat(List.of(size.read(first -> first), size.read(second -> second)))
+        assertThat(sizes(PageSize.whole(100, options), page)).containsExactly(100, 1_000);
+        assertThat(sizes(PageSize.lazy(100, options), page)).containsExactly(100, 100);
+        assertThat(sizes(PageSize.whole(100, options(Duration.ofSeconds(1))), page))
                 .containsExactly(100, 100);
     }
 
-    private IntFunction<Integer> failingAbove(int sizeMax, String code) {
-        return size -> {
-            requested.add(size);
-            if (size > sizeMax) {
-                throw new NotAppliedException(code, "too large");
+    /** Returns the sizes of two pages, of which the first takes at least that time. */
+    private static List<Integer> sizes(PageSize pageSize, Duration time) {
+        int first = pageSize.read(size -> {
+            long end = System.nanoTime() + time.toNanos();
+            while (System.nanoTime() - end < 0) {
+                LockSupport.parkNanos(end - System.nanoTime());
             }
             return size;
-        };
+        });
+        return List.of(first, pageSize.read(size -> size));
     }
 
     private static CallOptions options(Duration deadline) {
