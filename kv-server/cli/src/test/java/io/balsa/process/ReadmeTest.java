@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ReadmeTest {
     private static final Pattern ELECTED = Pattern.compile("elected with fencing token (\\d+)\n");
+    private static final Pattern SHELL_EXAMPLE = Pattern.compile("\\$ deploy/local/(balsa elect .*)");
+    private static final Pattern JAVA_EXAMPLE = Pattern.compile("(?s)`Elect\\.java`:\\s*```java\n(.*?)```");
 
     private final List<Process> candidates = new ArrayList<>();
 
@@ -40,14 +42,14 @@ final class ReadmeTest {
     void javaElectionExampleBecomesLeaderAfterTheShellExampleIsStopped() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.start("readme", 1, "standard")) {
             String server = cluster.awaitLeader().http().toString();
-            ProcessBuilder shell = new ProcessBuilder("sh", "-c", example("sh").replace("deploy/local/", "exec "));
+            ProcessBuilder shell = new ProcessBuilder("sh", "-c", "exec " + example(SHELL_EXAMPLE));
             shell.environment().put("BALSA_ENDPOINTS", server);
             ServerProcess.addBalsaToPath(shell, directory);
             Process command = start(shell, "shell.log");
             long first = awaitToken(command, "shell.log");
 
-            Path source = Files.writeString(
-                    directory.resolve("Elect.java"), example("java").replace("http://127.0.0.1:8081", server));
+            String code = example(JAVA_EXAMPLE).replace("http://127.0.0.1:8081", server);
+            Path source = Files.writeString(directory.resolve("Elect.java"), code);
             String classPath = System.getProperty("java.class.path");
             Process program = start(
                     new ProcessBuilder(ServerJvm.JAVA, "-XX:TieredStopAtLevel=1", "-cp", classPath, source.toString()),
@@ -58,10 +60,9 @@ final class ReadmeTest {
         }
     }
 
-    private static String example(String language) throws IOException {
-        Matcher block = Pattern.compile("(?s)## Leader election.*?```" + language + "\n(.*?)```")
-                .matcher(Files.readString(Path.of("..", "README.md")));
-        assertThat(block.find()).as("a %s example in the README", language).isTrue();
+    private static String example(Pattern pattern) throws IOException {
+        Matcher block = pattern.matcher(Files.readString(Path.of("..", "README.md")));
+        assertThat(block.find()).as("%s in the README", pattern).isTrue();
         return block.group(1);
     }
 
