@@ -84,7 +84,6 @@ public final class TestCluster implements AutoCloseable {
         waitMax = Collections.max(List.of(WAIT_MIN, electionTimeout.multipliedBy(10)));
         ports = Ports.free(nodes * (etcd ? 4 : 3) + nodes * (nodes - 1));
         Iterator<Integer> unused = ports.iterator();
-        directory = Files.createTempDirectory("balsa-junit");
         for (int i = 1; i <= nodes; i++) {
             httpPorts.put("n" + i, unused.next());
             raftPorts.put("n" + i, unused.next());
@@ -93,14 +92,21 @@ public final class TestCluster implements AutoCloseable {
                 etcdPorts.put("n" + i, unused.next());
             }
         }
-        for (String from : raftPorts.keySet()) {
-            for (String to : raftPorts.keySet()) {
-                if (!from.equals(to)) {
-                    links.put(List.of(from, to), new TcpProxy(unused.next(), raftPorts.get(to)));
+        try {
+            for (String from : raftPorts.keySet()) {
+                for (String to : raftPorts.keySet()) {
+                    if (!from.equals(to)) {
+                        links.put(List.of(from, to), new TcpProxy(unused.next(), raftPorts.get(to)));
+                    }
                 }
             }
+            directory = Files.createTempDirectory("balsa-junit");
+            monitor = BalsaClient.builder().endpoints(urls()).discovery(false).build();
+        } catch (IOException | RuntimeException failed) {
+            links.values().forEach(TcpProxy::close);
+            Ports.release(ports);
+            throw failed;
         }
-        monitor = BalsaClient.builder().endpoints(urls()).discovery(false).build();
     }
 
     /**
