@@ -13,6 +13,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs seeds of the client's simulation, starting at {@code -Dbalsa.seed}: {@code -Dbalsa.seeds} of them, or as many as
@@ -27,14 +29,16 @@ final class ClientSimulationTest {
     @TempDir
     Path directory;
 
-    @Test
+    /** A seed takes minutes on a slow disk, so each has its own time limit. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
     @Tag("extended")
-    void oneSeedPasses() throws Exception {
-        run(LongStream.of(3));
+    void seedPasses(long seed) throws Exception {
+        run(LongStream.of(seed));
     }
 
     @Test
-    @Tag("extended")
+    @Tag("on-demand")
     void clientKeepsItsGuarantees() throws Exception {
         TimeLimit limit = new TimeLimit(Duration.ofMinutes(Long.getLong("balsa.minutes", 0)));
         long first = RandomInputs.seed();
