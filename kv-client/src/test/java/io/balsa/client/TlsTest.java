@@ -319,6 +319,45 @@ final class TlsTest {
 
     @Test
     @Tag("extended")
+    void handshakeThatOutlastsTheConnectTimeoutServesTheNextAttempt() throws Exception {
+        try (FakeServer server = new FakeServer(TlsTest::found, tls("server"));
+                FakeStream stream =
+                        new FakeStream((target, out) -> out.put(58, "a").hang(), tls("server"));
+                DelayingRelay slowServer = new DelayingRelay(server.url(), Duration.ofSeconds(1));
+                DelayingRelay slowStream = new DelayingRelay(stream.url(), Duration.ofSeconds(1));
+                BalsaClient calls = impatient(slowServer).build();
+                BalsaClient watches = impatient(slowStream).build()) {
+            RecordingListener heard = new RecordingListener();
+            watches.watch(Watched.prefix("a"), heard);
+
+            assertThat(calls.get("k")).isPresent();
+            String first;
+            do {
+                first = heard.next();
+            } while (first.equals("disconnected"));
+            assertThat(first).isEqualTo("58 +a");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void lateHandshakesCauseNoFurtherConnections() throws Exception {
+        try (DelayingRelay hung = new DelayingRelay(FakeServer.refusedUrl(), LONG);
+                BalsaClient client =
+                        impatient(hung).deadline(Duration.ofSeconds(3)).build()) {
+            assertThatThrownBy(() -> client.get("k")).isInstanceOf(NotAppliedException.class);
+
+            // The call and a status query can be waiting, and one more handshake can be unused.
+            assertThat(hung.connections()).isLessThanOrEqualTo(3);
+        }
+    }
+
+    private static ClientBuilder impatient(DelayingRelay relay) {
+        return client("https://127.0.0.1:" + relay.port()).connectTimeout(Duration.ofMillis(200));
+    }
+
+    @Test
+    @Tag("extended")
     void changedTrustFileIsReloaded() throws Exception {
         Path trusted = directory.resolve("trusted.pem");
         Files.copy(certificates.pem("stranger"), trusted);

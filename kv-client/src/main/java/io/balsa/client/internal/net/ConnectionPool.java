@@ -288,13 +288,11 @@ final class ConnectionPool {
         }
 
         @Override
-        public Runnable prepare(Channel channel, String hostHeader) {
+        public void connected(Channel channel, String hostHeader) {
             Connection connection = new Connection(channel, hostHeader, ConnectionPool.this);
-            return () -> {
-                if (!connection.send(exchange)) {
-                    release(connection, exchange);
-                }
-            };
+            if (!connection.send(exchange)) {
+                release(connection, exchange);
+            }
         }
 
         @Override

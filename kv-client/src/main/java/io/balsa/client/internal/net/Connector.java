@@ -5,6 +5,7 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -34,12 +35,11 @@ final class Connector {
         boolean isCancelled();
 
         /**
-         * Prepares a channel that is about to be connected.
+         * Takes over a connected channel.
          *
          * @param hostHeader the value for the {@code Host} header
-         * @return the action to run once the channel is connected
          */
-        Runnable prepare(Channel channel, String hostHeader);
+        void connected(Channel channel, String hostHeader);
 
         /** Called if no connection could be opened. */
         void notConnected(String why, @Nullable Throwable cause);
@@ -56,6 +56,7 @@ final class Connector {
     private final @Nullable InetAddress address;
 
     private final HostAddresses addresses;
+    private final LateHandshakes lateHandshakes = new LateHandshakes();
     private final boolean needsVerification;
 
     /** Creates a connector whose {@code connectTimeout} covers both the TCP connect and the TLS handshake. */
@@ -247,35 +248,40 @@ final class Connector {
         /** Starts connecting. Returns false if no socket could be opened, for example for lack of file descriptors. */
         private boolean dial(InetAddress next, Candidates left) {
             try {
-                NioSocketChannel channel = new NioSocketChannel();
-                channel.config().setTcpNoDelay(true).setConnectTimeoutMillis(connectMillisMax);
-                Runnable connected = caller.prepare(channel, hostHeader);
-                var _ = loop.register(channel);
-                Future<?> usable = channel.connect(new InetSocketAddress(next, endpoint.port()));
-                if (context != null) {
-                    usable = new TlsHandshake(
-                                    channel,
-                                    Tls.engine(context, endpoint),
-                                    connectMillisMax,
-                                    why -> tls.explained(why, endpoint))
-                            .after(usable);
+                Promise<Channel> usable = loop.newPromise();
+                InetSocketAddress remote = new InetSocketAddress(next, endpoint.port());
+                if (!lateHandshakes.awaitLate(remote, usable, connectMillisMax)) {
+                    open(remote, usable);
                 }
-                usable.addListener(end -> {
-                    if (isConnected) {
-                        var unusedToo = channel.close(); // An address of the other list was faster.
-                        return;
-                    }
-                    if (end.isSuccess() && !observers.isEmpty()) {
-                        observers.connected(endpoint);
-                        channel.closeFuture().addListener(closed -> observers.disconnected(endpoint));
-                    }
-                    dialled(end, connected, next, left);
-                });
+                usable.addListener(_ -> dialled(usable, next, left));
                 return true;
             } catch (RuntimeException noSocket) {
                 failure = noSocket;
                 return false;
             }
+        }
+
+        private void open(InetSocketAddress remote, Promise<Channel> usable) {
+            NioSocketChannel channel = new NioSocketChannel();
+            channel.config().setTcpNoDelay(true).setConnectTimeoutMillis(connectMillisMax);
+            var _ = loop.register(channel);
+            TlsHandshake handshake = context == null
+                    ? null
+                    : new TlsHandshake(
+                            channel,
+                            Tls.engine(context, endpoint),
+                            connectMillisMax,
+                            why -> tls.explained(why, endpoint));
+            channel.connect(remote).addListener(end -> {
+                if (!end.isSuccess()) {
+                    usable.setFailure(end.cause());
+                } else if (handshake == null) {
+                    usable.setSuccess(channel);
+                } else {
+                    lateHandshakes.awaitNew(handshake, usable, connectMillisMax - handshake.ageMillis());
+                    handshake.begin();
+                }
+            });
         }
 
         /** Records a failure, but keeps an earlier TLS error, which is more informative than an unreachable address. */
@@ -285,15 +291,24 @@ final class Connector {
             }
         }
 
-        private void dialled(Future<?> dialled, Runnable connected, InetAddress to, Candidates left) {
-            if (dialled.isSuccess()) {
-                isConnected = true;
-                addresses.connected(to);
-                connected.run();
-            } else {
+        private void dialled(Future<Channel> dialled, InetAddress to, Candidates left) {
+            if (!dialled.isSuccess()) {
                 failed(dialled.cause());
                 tryNext(left);
+                return;
             }
+            Channel channel = dialled.getNow();
+            if (isConnected) {
+                var _ = channel.close(); // An address of the other list was faster.
+                return;
+            }
+            isConnected = true;
+            if (!observers.isEmpty()) {
+                observers.connected(endpoint);
+                channel.closeFuture().addListener(closed -> observers.disconnected(endpoint));
+            }
+            addresses.connected(to);
+            caller.connected(channel, hostHeader);
         }
     }
 

@@ -120,25 +120,22 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements HttpTran
     }
 
     @Override
-    public Runnable prepare(Channel prepared, String hostHeader) {
-        prepared.config().setAutoRead(false);
-        return () -> {
-            // Add the handler only now: each address gets its own channel, and a handler can belong to only one.
-            prepared.pipeline().addLast(Connection.codec(), this);
-            if (isCancelled()) {
-                close(prepared);
-                return;
-            }
-            channel = prepared;
-            prepared.writeAndFlush(Connection.request(
-                            request, hostHeader, request.body().get()))
-                    .addListener(sent -> {
-                        if (!sent.isSuccess()) {
-                            notConnected(String.valueOf(sent.cause().getMessage()), sent.cause());
-                        }
-                    });
-            continueRead();
-        };
+    public void connected(Channel opened, String hostHeader) {
+        opened.config().setAutoRead(false);
+        opened.pipeline().addLast(Connection.codec(), this);
+        if (isCancelled()) {
+            close(opened);
+            return;
+        }
+        channel = opened;
+        opened.writeAndFlush(
+                        Connection.request(request, hostHeader, request.body().get()))
+                .addListener(sent -> {
+                    if (!sent.isSuccess()) {
+                        notConnected(String.valueOf(sent.cause().getMessage()), sent.cause());
+                    }
+                });
+        continueRead();
     }
 
     @Override

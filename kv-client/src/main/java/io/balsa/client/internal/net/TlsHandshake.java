@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 
-/** Performs the TLS handshake on a new channel, within the connect timeout. Confined to the event loop. */
+/**
+ * Performs the TLS handshake on a new channel. A caller waits only for the connect timeout, but the handshake continues,
+ * so that a later caller can use it. Confined to the event loop.
+ */
 final class TlsHandshake {
     /** Slightly less than the five seconds after which a server abandons a handshake. */
     private static final long STALLED_MILLIS = 4_000;
@@ -19,51 +22,72 @@ final class TlsHandshake {
     private final Channel channel;
     private final SSLEngine engine;
     private final UnaryOperator<Throwable> explained;
-    private final long endNanos;
-    private final long stalledAtNanos;
-    private boolean hasFailed;
+    private final Promise<Channel> usable;
+    private final long startNanos = System.nanoTime();
+    private final long millisMax;
+    private boolean isAwaited;
 
     /** Creates a handshake that converts its failures into descriptive exceptions with {@code explained}. */
     TlsHandshake(Channel channel, SSLEngine engine, int connectMillisMax, UnaryOperator<Throwable> explained) {
         this.channel = channel;
         this.engine = engine;
         this.explained = explained;
-        this.endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(connectMillisMax);
-        this.stalledAtNanos =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.max(connectMillisMax, STALLED_MILLIS));
+        this.usable = channel.eventLoop().newPromise();
+        this.millisMax = Math.max(connectMillisMax, STALLED_MILLIS);
     }
 
-    /**
-     * Starts the handshake once {@code connected} succeeds. The result fails, and the channel is closed, if either step
-     * fails.
-     */
-    Future<Channel> after(Future<?> connected) {
-        Promise<Channel> usable = channel.eventLoop().newPromise();
-        connected.addListener(end -> {
-            if (end.isSuccess()) {
-                begin(usable);
-            } else {
-                usable.setFailure(end.cause());
-            }
-        });
-        return usable;
+    Channel channel() {
+        return channel;
     }
 
-    private void begin(Promise<Channel> usable) {
+    boolean hasSucceeded() {
+        return usable.isSuccess();
+    }
+
+    boolean beganAfter(long nanoTime) {
+        return startNanos - nanoTime > 0;
+    }
+
+    /** Returns the time since the channel began to connect. */
+    long ageMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+
+    /** Starts the handshake on the connected channel, which is closed if it fails. */
+    void begin() {
         SslHandler tls = new SslHandler(engine);
-        long left = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
-        tls.setHandshakeTimeoutMillis(Math.max(1, left)); // 0 would disable the timeout.
+        tls.setHandshakeTimeoutMillis(Math.max(1, millisMax - ageMillis())); // 0 would disable the timeout.
         tls.handshakeFuture().addListener(end -> {
             if (end.isSuccess() && !hasStalled()) {
                 usable.setSuccess(channel);
             } else {
-                hasFailed = true;
                 var _ = channel.close();
-                usable.setFailure(explained.apply(
-                        end.isSuccess() ? new IOException("the TLS handshake timed out") : end.cause()));
+                usable.setFailure(end.isSuccess() ? timedOut() : explained.apply(end.cause()));
             }
         });
         channel.pipeline().addFirst(tls, new Failures());
+    }
+
+    /** Completes {@code result} with the outcome. If that takes too long, runs {@code onLate} and fails the result. */
+    void await(Promise<Channel> result, long waitMillis, Runnable onLate) {
+        isAwaited = true;
+        Future<?> timeout = channel.eventLoop()
+                .schedule(
+                        () -> {
+                            isAwaited = false;
+                            onLate.run();
+                            var _ = result.tryFailure(timedOut());
+                        },
+                        waitMillis,
+                        TimeUnit.MILLISECONDS);
+        usable.addListener(end -> {
+            timeout.cancel(false);
+            var _ = end.isSuccess() ? result.trySuccess(channel) : result.tryFailure(end.cause());
+        });
+    }
+
+    private static IOException timedOut() {
+        return new IOException("the TLS handshake timed out");
     }
 
     /**
@@ -71,17 +95,21 @@ final class TlsHandshake {
      * as in a new JVM on a loaded machine. TLS 1.3 then reports success, and a write would get an unknown outcome.
      */
     private boolean hasStalled() {
-        return System.nanoTime() - stalledAtNanos > 0;
+        return ageMillis() > millisMax;
     }
 
     /**
      * Adds descriptions to TLS errors after the handshake. Drops the handshake's own error, which its future already
-     * reports and which Netty would otherwise log.
+     * reports and which Netty would otherwise log, and the errors of a channel that nobody uses.
      */
     private final class Failures extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            if (hasFailed) {
+            if (!hasSucceeded()) {
+                return;
+            }
+            if (!isAwaited) {
+                var _ = channel.close();
                 return;
             }
             Throwable why = explained.apply(cause);
