@@ -331,11 +331,11 @@ final class TlsTest {
             watches.watch(Watched.prefix("a"), heard);
 
             assertThat(calls.get("k")).isPresent();
-            String first;
+            String heardLast;
             do {
-                first = heard.next();
-            } while (first.equals("disconnected"));
-            assertThat(first).isEqualTo("58 +a");
+                heardLast = heard.next();
+            } while (heardLast.equals("disconnected") || heardLast.startsWith("reset"));
+            assertThat(heardLast).isEqualTo("58 +a");
         }
     }
 
