@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
  * The listening socket of a client port. It stops accepting while too many of its connections are open without being
  * admitted. Otherwise a burst would exhaust the open files before the event loops have applied the limits.
  *
- * <p>It also stops while a few wait for their event loop. An overloaded loop thus serves the connections that it has, and their
+ * <p>It also stops while many wait for their event loop. An overloaded loop thus serves the connections that it has, and their
  * renewals, between any two groups of new ones. The others wait in the kernel's backlog. Thread-safe.
  */
 public final class ListeningSocket {
-    /** The accepted connections that may wait for their event loop, or for being closed. */
-    private static final int UNDECIDED_MAX = 32;
+    /** The connections without admission that may be open beyond the reserve. */
+    private static final int EXCESS_MAX = 32;
+
+    /** The connections that may wait for their event loop. Each group costs two thread wake-ups, which are slow under load. */
+    private static final int UNDECIDED_MAX = 128;
 
     private final int unadmittedMax;
     private final Set<Channel> unadmitted = new HashSet<>();
@@ -30,7 +33,7 @@ public final class ListeningSocket {
 
     /** @param reserveSize the connections that may stay open without being admitted */
     public ListeningSocket(int reserveSize) {
-        this.unadmittedMax = reserveSize + UNDECIDED_MAX;
+        this.unadmittedMax = reserveSize + EXCESS_MAX;
     }
 
     /** Call this for each new connection, because Vert.x reveals the listening socket only as a connection's parent. */

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ListeningSocketTest {
-    private static final int RESERVE = 8;
-    private static final int CLIENTS = 100;
+    private static final int RESERVE = 128;
+    private static final int CLIENTS = 200;
     private static final ConditionFactory SOON = await().pollInSameThread().pollInterval(Duration.ofMillis(1));
 
     private final ListeningSocket listening = new ListeningSocket(RESERVE);
@@ -37,10 +37,10 @@ final class ListeningSocketTest {
                 clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
                 SOON.until(() -> !accepted.isEmpty());
             }
-            await().during(Duration.ofMillis(200)).until(() -> accepted.size() >= 32);
+            await().during(Duration.ofMillis(200)).until(() -> accepted.size() >= 128);
             assertThat(accepted)
                     .as("connections that wait for their event loop")
-                    .hasSizeLessThanOrEqualTo(1 + 32 + 16);
+                    .hasSizeLessThanOrEqualTo(1 + 128 + 16);
 
             await().during(Duration.ofMillis(200)).until(() -> {
                 accepted.forEach(listening::reserved);
