@@ -27,6 +27,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
@@ -124,6 +125,18 @@ public final class ScriptedCalls implements AutoCloseable {
             advanceMillis(10);
         }
         return next(target);
+    }
+
+    /** Waits for another thread to send a request with this target, while the clock stands still. Other requests stay unseen. */
+    public Sent awaitSent(String target) {
+        Predicate<Sent> matches = sent -> sent.target.startsWith(target);
+        Await.until(() -> {
+            clock.advance(Duration.ZERO);
+            return unseen.stream().anyMatch(matches);
+        });
+        Sent sent = unseen.stream().filter(matches).findFirst().orElseThrow();
+        unseen.remove(sent);
+        return sent;
     }
 
     /** Returns all requests that the test has not seen. */

@@ -39,7 +39,6 @@ public final class ClientParts implements AutoCloseable {
         this.leases = new Leases(calls, calls.clock(), callbacks, calls.observers(), supervisor);
         this.locks = new Locks(calls, leases, sharedWatches);
         this.outageWarnings = new OutageWarnings(leases::nowNanos);
-        leases.onResponse(sharedWatches::responded);
         calls.onFenceRejected(leases::fenceRejected);
         Endpoints endpoints = calls.endpoints();
         endpoints.onLeftBehind(server -> calls.clock().arm(TERM_REPORT_TIME, () -> {

@@ -24,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /** Grants and tracks the leases that a client renews. Thread-safe. */
 public final class Leases implements AutoCloseable {
@@ -41,7 +40,6 @@ public final class Leases implements AutoCloseable {
     private final LeaseRevoker releases;
     private final LossLog losses;
     private final Set<RenewingLease> renewing = ConcurrentHashMap.newKeySet();
-    private volatile LongConsumer responded = _ -> {};
     private volatile boolean releasesLocksOnClose;
 
     /** {@code threads} runs application callbacks, which may block. */
@@ -139,18 +137,6 @@ public final class Leases implements AutoCloseable {
         return observed(LeaseLoss.Kind.LEASE, "", lease);
     }
 
-    /** Sets the listener that gets the time at which each successful renewal or recipe call was sent. It must not block. */
-    public void onResponse(LongConsumer listener) {
-        responded = listener;
-    }
-
-    /** Reports the success of a call that has just started to the listener of {@link #onResponse}. */
-    <T> CompletableFuture<T> timed(CompletableFuture<T> call) {
-        long sentAtNanos = timer.nanoTime();
-        var _ = call.thenRun(() -> responded.accept(sentAtNanos));
-        return call;
-    }
-
     /**
      * Starts renewing a lease. If this method throws, the lease is not renewed.
      *
@@ -244,7 +230,7 @@ public final class Leases implements AutoCloseable {
             long lease, Cluster grantor, Duration deadline, RetryPacer.Job job) {
         Call<LeaseCalls.Granted> call =
                 LeaseCalls.keepAlive(lease, calls.defaults().withDeadline(deadline));
-        return timed(calls.startInternal(call.onlyIn(grantor).pacedBy(job)));
+        return calls.startInternal(call.onlyIn(grantor).pacedBy(job));
     }
 
     /** Sends these renewals in batches, which the servers combine into one log entry. */

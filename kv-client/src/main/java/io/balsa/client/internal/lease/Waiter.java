@@ -109,8 +109,7 @@ public final class Waiter implements AutoCloseable {
     /** Starts a call, which counts toward the client's limit unless it is background work. */
     public <T> CompletableFuture<T> start(Call<T> call) {
         check();
-        return leases.timed(
-                kind == Kind.BACKGROUND ? calls.startInternal(paced(call)) : calls.startBlocking(paced(call)));
+        return kind == Kind.BACKGROUND ? calls.startInternal(paced(call)) : calls.startBlocking(paced(call));
     }
 
     /** Runs a call, retrying transient failures. A write keeps its idempotency key, whereas its write ID would change. */

@@ -9,7 +9,6 @@ import io.balsa.client.Watch;
 import io.balsa.client.WatchListener;
 import io.balsa.client.internal.protocol.LockChange;
 import io.balsa.client.internal.routing.Cluster;
-import io.balsa.client.internal.support.TimeLimit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,12 +39,8 @@ final class SharedStream implements WatchListener {
     /** See {@link Subscription#isFailing}. */
     volatile boolean isFailing;
 
-    /** When the stream was opened, disconnected or denied. */
+    /** When the stream was opened or denied, or was last live or excused by an outage. */
     long sinceNanos;
-
-    /** The time that is left for the stream to become live, since the servers were seen to respond promptly; or null. */
-    @Nullable
-    TimeLimit grace;
 
     /** Why all servers have failed since the stream was last live, or null if it may only be slow. */
     @Nullable
@@ -163,7 +158,6 @@ final class SharedStream implements WatchListener {
         phase = Phase.LIVE;
         isFailing = false;
         failure = null;
-        grace = null;
         wakeAll();
         owner.streamWorks();
     }
@@ -172,7 +166,9 @@ final class SharedStream implements WatchListener {
     public void disconnected(String reason) {
         synchronized (owner) {
             failure = reason;
-            if (phase == Phase.LIVE) {
+            if (phase == Phase.STARTING) {
+                owner.markFailing(this); // Its own retries cause a backoff, which would otherwise excuse it.
+            } else if (phase == Phase.LIVE) {
                 phase = Phase.DOWN;
                 sinceNanos = owner.nowNanos();
             }

@@ -7,7 +7,6 @@ import io.balsa.client.internal.protocol.Problem;
 import io.balsa.client.internal.protocol.RequestTarget;
 import io.balsa.client.internal.support.BackgroundLog;
 import io.balsa.client.internal.support.Supervisor;
-import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Follows many keys, prefixes and locks with few streams, for a client's registrations and waits. A watch cannot change what
  * it selects, so a new topic gets a new stream, which takes over the topics of streams that have room. Thread-safe.
  *
- * <p>A stream that is slow is not failing, because polling would only increase an overload. It fails if it is denied, or if
- * it stays silent long after a request that was sent later has got a prompt response.
+ * <p>Polling would only increase an overload, so a stream that is merely slow fails only while none has worked yet, and only
+ * if it is far slower than the last response. A stream also fails if it is denied, or if all servers have failed it.
  */
 public final class SharedWatches extends Supervisor.Task {
     /** The servers' limit. */
@@ -34,16 +33,8 @@ public final class SharedWatches extends Supervisor.Task {
 
     private static final long RETRY_DENIED_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    private static final long PROMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** How long a stream may stay silent after a prompt response, while no stream has worked yet. */
-    private static final Duration FIRST_GRACE = Duration.ofSeconds(2);
-    /** The same for a stream that all servers have failed. After an outage, all clients reconnect together. */
-    private static final Duration LATER_GRACE = Duration.ofSeconds(5);
-
     private final Watches watches;
     private final BackgroundLog log = new BackgroundLog();
-    /** When the request of the latest response was sent, or null if that response was slow. */
-    private volatile @Nullable Long promptRequestNanos;
 
     // Guarded by this.
     private final Map<WatchRequest.Selector, Subscription.Topic> topics = new ConcurrentHashMap<>();
@@ -101,11 +92,6 @@ public final class SharedWatches extends Supervisor.Task {
     /** Like {@link #expectLock}, for all locks with a prefix. They are one topic, however many are waited for. */
     public synchronized Subscription expectLocks(String prefix) {
         return subscribe(new WatchRequest.Selector("lockPrefix", Key.of(prefix)), --lastId, null, () -> {});
-    }
-
-    /** Notes that a request which was sent at that time has just succeeded. */
-    public void responded(long sentAtNanos) {
-        promptRequestNanos = nowNanos() - sentAtNanos <= PROMPT_NANOS ? sentAtNanos : null;
     }
 
     long nowNanos() {
@@ -254,7 +240,7 @@ public final class SharedWatches extends Supervisor.Task {
         }
     }
 
-    private void markFailing(SharedStream stream) {
+    void markFailing(SharedStream stream) {
         isSuspect |= stream.phase != SharedStream.Phase.DENIED;
         stream.isFailing = true;
         stream.wakeAll();
@@ -306,19 +292,13 @@ public final class SharedWatches extends Supervisor.Task {
             }
         } else if (!isDenied) {
             stream.open(watches);
-            if (stream.phase != SharedStream.Phase.LIVE && !stream.isFailing && hasFailed(stream)) {
+            if (stream.phase == SharedStream.Phase.LIVE || watches.pacer.isBackingOff()) {
+                stream.sinceNanos = nowNanos;
+            } else if (!stream.isFailing
+                    && nowNanos - stream.sinceNanos > watches.pacer.newConnectionNanos()
+                    && (stream.failure != null || !hasWorked)) {
                 markFailing(stream);
             }
         }
-    }
-
-    private boolean hasFailed(SharedStream stream) {
-        Long sentAtNanos = promptRequestNanos;
-        if (sentAtNanos == null) {
-            stream.grace = null;
-        } else if (stream.grace == null && sentAtNanos - stream.sinceNanos >= 0) {
-            stream.grace = new TimeLimit(hasWorked ? LATER_GRACE : FIRST_GRACE, this::nowNanos);
-        }
-        return stream.grace != null && stream.grace.isExpired() && (stream.failure != null || !hasWorked);
     }
 }
