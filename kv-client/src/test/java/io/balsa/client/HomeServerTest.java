@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where background work goes, and what late responses make it send. A renewal is late after 3 s of its 6 s. */
 final class HomeServerTest {
@@ -262,5 +264,25 @@ final class HomeServerTest {
             requests += 1 + client.rest().size();
         }
         assertThat(requests).isEqualTo(21);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWatchAvoidsAHomeThatAReadHasLeft(boolean findsLeader) {
+        var read = client.get("k");
+        assertThat(client.next("/v1/kv/k").endpoint).isEqualTo(home);
+        Sent search = client.awaitNext("/v1/status");
+        if (findsLeader) {
+            search.respond(Response.json(200, """
+                    {"id":"n2","role":"leader","term":1,"commitIndex":1,"lastApplied":1,"revision":1}"""));
+        }
+        client.advanceMillis(2_000);
+        client.awaitSent("/v1/kv/k").respond(Response.found("k", "v", 1));
+        assertThat(read).isCompleted();
+        client.advanceMillis(6_000);
+
+        var _ = new BalsaClient(client.parts).watchAsync(Watched.key("k"), _ -> {});
+
+        assertThat(client.awaitSent("/v1/watch").endpoint).isNotEqualTo(home);
     }
 }

@@ -762,6 +762,7 @@ public final class Invocation<T> {
             endpoints.recordOvertaken();
             if (!late.endpoint().equals(winner) && isSilent(late)) {
                 markEndpointFailed(late.endpoint());
+                endpoints.leaveHome(late.endpoint());
             }
         }
     }

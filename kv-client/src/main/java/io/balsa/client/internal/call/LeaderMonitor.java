@@ -169,6 +169,9 @@ final class LeaderMonitor {
                 call.failOver(endpoints, unresponsive, leader, false);
             }
         }
+        if (!endpoints.isUsable(unresponsive)) {
+            endpoints.leaveHome(unresponsive);
+        }
     }
 
     private void moveFrom(Endpoint unresponsive, Endpoint leader, LeaderSearch.Found found, long graceEndNanos) {
