@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -23,10 +24,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -206,6 +209,42 @@ final class HostProcessIsolationTest {
             CompletableFuture<Void> closed = client.putAsync("k", "v").thenRunAsync(client::close, Runnable::run);
             closed.get(30, TimeUnit.SECONDS);
             assertThatThrownBy(() -> client.put("k", "v")).hasMessageContaining("closed");
+        }
+    }
+
+    @Test
+    void electionsAndRegistrationsAdvanceWhileAllCarrierThreadsAreBusy() throws Exception {
+        FakeLocks locks = new FakeLocks();
+        int carriers = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class)
+                .getParallelism();
+        CountDownLatch busy = new CountDownLatch(carriers);
+        AtomicBoolean hasEnded = new AtomicBoolean();
+        try (FakeServer server = new FakeServer(request -> {
+                    if (request.target().matches("/v1/leases(\\?.*)?")) {
+                        return Response.json(201, "{\"lease\":1,\"ttlMillis\":3600000}");
+                    }
+                    return request.target().startsWith("/v1/kv") ? Response.written(57) : locks.respond(request);
+                });
+                BalsaClient client = BalsaClient.connect(server.url())) {
+            for (int i = 0; i < carriers; i++) {
+                Thread.startVirtualThread(() -> {
+                    busy.countDown();
+                    while (!hasEnded.get()) {
+                        Thread.onSpinWait();
+                    }
+                });
+            }
+            busy.await();
+
+            for (int i = 0; i < 20; i++) { // More than can have a platform thread at the same time.
+                try (LeaderElection election = client.lock("job").elect(_ -> new CountDownLatch(1).await())) {
+                    Await.until(election::isLeader);
+                }
+            }
+            Registration registration = client.register("k", "up", Duration.ofHours(1));
+            Await.until(registration::isConfirmed);
+        } finally {
+            hasEnded.set(true);
         }
     }
 }

@@ -47,6 +47,8 @@ final class ManyHoldsTest {
     /** The watches and long polls that serve them. */
     private static final int SHARED_MAX = 16;
 
+    private static final int PLATFORM_LOOPS = 16;
+
     private static final Duration HOUR = Duration.ofHours(1);
 
     @TempDir
@@ -101,7 +103,7 @@ final class ManyHoldsTest {
             Registration forbidden = client.register("foreign", "up", HOUR);
             eventually(() -> all.stream().allMatch(Registration::isConfirmed));
             eventually(() -> forbidden.lastError().orElse(null) instanceof ForbiddenException);
-            assertThat(threadsNamed("many/")).isZero();
+            assertThat(threadsNamed("many/")).isEqualTo(PLATFORM_LOOPS);
             eventually(() -> server.waiters() > MANY / 64 && server.waiters() <= SHARED_MAX);
 
             KeyValue before = operator.get("many/1").orElseThrow();
@@ -126,13 +128,13 @@ final class ManyHoldsTest {
     }
 
     @Test
-    void candidatesTakeNoThreadAndShareStreamsWithOnlyTheLockPermission() throws Exception {
+    void candidatesTakeFewThreadsAndShareStreamsWithOnlyTheLockPermission() throws Exception {
         List<Held> held = many(i -> operator.lock("many/" + i).ttl(HOUR).acquire(LONG));
         try (BalsaClient client = clientOf(Role.named("app").with("many/", Right.LOCK))) {
             List<LeaderElection> all =
                     many(i -> client.lock("many/" + i).ttl(HOUR).elect(term -> Thread.sleep(Long.MAX_VALUE)));
             eventually(() -> server.leases() == 2 * MANY);
-            assertThat(threadsNamed("many/")).isZero();
+            assertThat(threadsNamed("many/")).isEqualTo(PLATFORM_LOOPS);
             assertThatThrownBy(() -> client.lock("many/0").acquire(Duration.ofSeconds(3)))
                     .isInstanceOfSatisfying(
                             NotAppliedException.class,

@@ -106,7 +106,7 @@ final class RecipeContractTest {
         } finally {
             client.close();
         }
-        awaitNoThread("balsa-(client|leader|registration).*");
+        awaitNoThread("balsa-(client|candidate|leader|registration).*");
     }
 
     @ParameterizedTest

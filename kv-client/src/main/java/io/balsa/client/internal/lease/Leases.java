@@ -23,12 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /** Grants and tracks the leases that a client renews. Thread-safe. */
 public final class Leases implements AutoCloseable {
     /** The TTL of locks, permits and registrations, unless the application sets one. */
     public static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+
+    private static final int PLATFORM_LOOPS_MAX = 16;
+
+    /** Limits the platform threads of {@link Waiter#startRepeating}. */
+    final Semaphore platformLoops = new Semaphore(PLATFORM_LOOPS_MAX);
 
     private final Calls calls;
     private final Scheduler timer;

@@ -269,12 +269,21 @@ public final class Waiter implements AutoCloseable {
     }
 
     /**
-     * Repeats {@code round} on a virtual thread until the waiter is stopped, whatever it throws, and even with a full heap.
+     * Repeats {@code round} on a new thread until the waiter is stopped, whatever it throws, and even with a full heap.
      * Then runs {@code cleanup}, and closes the waiter.
+     *
+     * <p>A client's first few loops get platform threads, because the application may occupy all carrier threads, and a
+     * stalled candidate blocks its election for all others.
      */
     public void startRepeating(DaemonThreads threads, Runnable round, Runnable cleanup) {
         try {
-            threads.startVirtual(() -> repeat(round, cleanup));
+            Runnable loop = () -> repeat(round, cleanup);
+            if (!job.isOneOfMany && leases.platformLoops.tryAcquire()) {
+                var _ = done.thenRun(leases.platformLoops::release);
+                threads.newThread(loop).start();
+            } else {
+                threads.startVirtual(loop);
+            }
         } catch (RuntimeException | Error noThread) {
             cancel();
             repeat(round, cleanup);

@@ -38,7 +38,7 @@ import java.util.logging.Logger;
 
 /**
  * Keeps one worker in its group: it registers, follows the stored assignment, and replaces that when it is outdated. It
- * implements {@code PartitionWorker}. A virtual thread repeats {@link #maintain}. Thread-safe.
+ * implements {@code PartitionWorker}. Its own thread repeats {@link #maintain}. Thread-safe.
  */
 public final class GroupMember {
     private static final Logger LOG = Logger.getLogger(LoggerNames.PARTITIONS);

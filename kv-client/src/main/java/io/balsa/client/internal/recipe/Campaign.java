@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes part in an application's election, which has nothing to do with Raft's: it acquires the lock, runs the leader's
- * task, releases the lock, and starts again. That loop has a virtual thread, and each term another thread. It implements
+ * task, releases the lock, and starts again. That loop has a thread, and each term another. It implements
  * {@code LeaderElection}, and the election of each partition. Thread-safe.
  */
 public final class Campaign {
@@ -151,7 +151,9 @@ public final class Campaign {
     }
 
     private Waiter newWaiter() {
-        return new Waiter(leases, Waiter.Kind.BACKGROUND, "lock " + OneLine.of(lock.name()), TimeLimit.FOREVER);
+        var created = new Waiter(leases, Waiter.Kind.BACKGROUND, "lock " + OneLine.of(lock.name()), TimeLimit.FOREVER);
+        created.job().isOneOfMany = lock.watchedPrefix() != null;
+        return created;
     }
 
     /** Joins the election, and leads for one term. */
@@ -173,7 +175,6 @@ public final class Campaign {
         try (Waiter turn = newWaiter();
                 var _ = lock.watchedPrefix() == null ? watches.expectLock(lock.name()) : null;
                 LockAcquisition acquisition = locks.acquisition(lock, turn, progress)) {
-            turn.job().isOneOfMany = lock.watchedPrefix() != null;
             latest = acquisition;
             setCandidacy(acquisition);
             return acquisition.acquire();

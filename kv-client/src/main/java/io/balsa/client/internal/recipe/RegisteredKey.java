@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a key present: it follows the key on a shared watch, and writes it with a resumable lease whenever it is missing. It
- * implements {@code Registration}. A virtual thread repeats {@link #maintain}. Thread-safe.
+ * implements {@code Registration}. Its own thread repeats {@link #maintain}. Thread-safe.
  */
 public final class RegisteredKey {
     private static final Logger LOG = Logger.getLogger(LoggerNames.REGISTRATION);

@@ -1,7 +1,7 @@
 /**
  * The coordination patterns that are built from locks, leases and watches.
  *
- * <p>{@code Campaign} implements an application's election, and {@code RegisteredKey} a registration; each has a virtual thread.
+ * <p>{@code Campaign} implements an application's election, and {@code RegisteredKey} a registration; each has a thread.
  * {@code SemaphoreQueue}, {@code ReadWriteQueue} and {@code BarrierParty} run on the caller's thread. In all of them, a
  * {@code Waiter} blocks the thread and retries the requests.
  */
