@@ -28,7 +28,7 @@ enum AttemptPolicy {
 
     private static final long PROBING_NANOS_MAX = Duration.ofMillis(750).toNanos();
 
-    /** Returns when an attempt is late. That is never before its server's last response time has passed. */
+    /** Returns when an attempt is late. That is never before {@link #expectedNanos}. */
     long timeoutNanos(long deadlineNanos, long leftNanos, long responseNanos) {
         long nanos = switch (this) {
             case ORDINARY, LONG_POLL -> leftNanos / 2;
@@ -37,7 +37,13 @@ enum AttemptPolicy {
 
             case PROBING_RENEWAL -> Math.min(leftNanos / 4, PROBING_NANOS_MAX);
         };
-        return Math.max(nanos, responseNanos * 3 / 2);
+        return Math.max(nanos, expectedNanos(deadlineNanos, responseNanos));
+    }
+
+    /** Returns how long an attempt may take after a response that took this long. A renewal keeps time for a second one. */
+    long expectedNanos(long deadlineNanos, long responseNanos) {
+        long nanos = responseNanos * 3 / 2;
+        return this == RENEWAL || this == PROBING_RENEWAL ? Math.min(nanos, deadlineNanos / 3 * 2) : nanos;
     }
 
     /** Returns whether an attempt that is late gets more time if a retry would only compete with it. */

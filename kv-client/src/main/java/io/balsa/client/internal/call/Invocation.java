@@ -570,12 +570,12 @@ public final class Invocation<T> {
     private synchronized boolean mayRetryLate(OpenAttempt late) {
         Endpoint server = late.endpoint();
         long waitedNanos = shared.timer.nanoTime() - late.sentAtNanos;
-        boolean isAsSlowAsBefore = waitedNanos < endpoints.responseNanos(server) * 3 / 2;
+        long deadlineNanos = call.options().deadline().toNanos();
+        boolean isAsSlowAsBefore = waitedNanos < policy.expectedNanos(deadlineNanos, endpoints.responseNanos(server));
         if (isAsSlowAsBefore || (isPatient() && !endpoints.hasAnsweredAfter(late.sentAtNanos + OVERTAKEN_NANOS))) {
             return false;
         }
-        if (policy == AttemptPolicy.BACKGROUND
-                && waitedNanos < call.options().deadline().toNanos() / 2) {
+        if (policy == AttemptPolicy.BACKGROUND && waitedNanos < deadlineNanos / 2) {
             return isSilent(late) && endpoints.budget().takeSpare();
         }
         if (!isCurrent(late)

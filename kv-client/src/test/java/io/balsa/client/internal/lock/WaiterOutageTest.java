@@ -498,4 +498,26 @@ final class WaiterOutageTest {
                 .isEqualTo(request.request.headers().get("Idempotency-Key"));
         assertThat(sent.get(1).target).startsWith("/v1/leases/7?").contains("DELETE");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void holderMakesASecondAttemptAfterOneSlowResponse(boolean hasOneAddress) {
+        try (ScriptedCalls own = hasOneAddress
+                ? new ScriptedCalls(false, ScriptedCalls.FIRST)
+                : new ScriptedCalls(false, ScriptedCalls.FIRST, ScriptedCalls.SECOND)) {
+            own.endpoints.settleAt(leader);
+            own.endpoints.recordResponseTime(leader, Duration.ofSeconds(5).toNanos());
+            Lease lease = own.parts
+                    .leases()
+                    .startRenewing(new LeaseCalls.Granted(7, Duration.ofSeconds(10)), own.calls.cluster(), 0);
+
+            own.advanceMillis(6_000);
+            List<Sent> attempts = own.rest();
+            assertThat(attempts).hasSize(2);
+            attempts.getLast().respond(granted(200, "lease"));
+
+            own.advanceMillis(2_000);
+            assertThat(lease.isAlive()).isTrue();
+        }
+    }
 }
