@@ -497,4 +497,29 @@ final class NettyTransportTest {
             }
         }
     }
+
+    /** A renewal with a short TTL gives up each attempt before the pool would open a second connection for it. */
+    @Test
+    void urgentRequestsThatGiveUpBehindAHungOneGetAnotherConnection() throws Exception {
+        try (FakeServer server = new FakeServer(request -> {
+                    new CountDownLatch(request.target().equals("/hung") ? 1 : 0).await();
+                    return Response.json(200, "{}");
+                });
+                HttpTransport transport = transport(4)) {
+            Endpoint endpoint = Endpoint.parse(server.url());
+            Exchange hung = transport.openUrgent(endpoint, put("/hung", ""));
+            hung.start();
+            Await.until(() -> !server.requests().isEmpty());
+
+            Await.until(() -> {
+                Exchange renewal = transport.openUrgent(endpoint, put("/renewal", ""));
+                renewal.start();
+                Await.gracePeriod();
+                return !renewal.abortUnsent("late");
+            });
+
+            Await.until(() -> server.requests().size() == 2);
+            assertThat(hung.reply()).isNotDone();
+        }
+    }
 }

@@ -211,7 +211,9 @@ final class ConnectionPool {
                 return;
             }
             waiting.remove();
-            if (!next.isFinished()) {
+            if (next.isFinished()) {
+                connectDelayNanos = CONNECT_DELAY_NANOS_MIN; // Its retry would otherwise give up in the queue too.
+            } else {
                 busy.add(next);
                 send(next);
             }
