@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,6 +33,8 @@ import java.util.logging.Logger;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The client is a guest in somebody else's program: it keeps its threads apart, says nothing unasked and leaves when it is told to. */
 @Timeout(60)
@@ -245,6 +248,42 @@ final class HostProcessIsolationTest {
             Await.until(registration::isConfirmed);
         } finally {
             hasEnded.set(true);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void blockingCallReturnsItsResultInAPoolThatCannotAddAThread(boolean isLock) throws Exception {
+        FakeLocks locks = new FakeLocks();
+        CompletableFuture<Thread> caller = new CompletableFuture<>();
+        try (FakeServer server = new FakeServer(request -> {
+                    Await.until(() -> caller.join().getState().name().endsWith("WAITING"));
+                    return isLock ? locks.respond(request) : Response.written(101);
+                });
+                BalsaClient client = BalsaClient.builder()
+                        .endpoints(server.url())
+                        .deadline(Duration.ofMinutes(1))
+                        .build();
+                ForkJoinPool full = new ForkJoinPool(
+                        1,
+                        ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+                        null,
+                        false,
+                        1,
+                        1,
+                        1,
+                        null,
+                        1,
+                        TimeUnit.MINUTES)) {
+            FutureTask<Long> call = new FutureTask<>(() -> {
+                caller.complete(Thread.currentThread());
+                return isLock
+                        ? client.lock("job").tryAcquire().orElseThrow().fence()
+                        : client.put("k", "v").modRevision();
+            });
+            full.execute(call);
+
+            assertThat(call.get()).isEqualTo(101);
         }
     }
 }

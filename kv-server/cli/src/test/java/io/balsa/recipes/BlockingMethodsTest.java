@@ -69,7 +69,8 @@ final class BlockingMethodsTest {
 
     enum Disturbance {
         INTERRUPT,
-        WAIT_THROWS,
+        /** The caller is a worker of a pool that cannot replace a blocked thread. */
+        FULL_POOL,
         /** The caller is a worker of the common pool. JDK 17 would run its queued tasks only with three processors. */
         QUEUED_TASKS,
         BUSY_EXECUTOR,
@@ -116,8 +117,7 @@ final class BlockingMethodsTest {
     @MethodSource("table")
     void disturbedCallLeavesNothingBehind(Method method, Disturbance disturbance) throws Exception {
         String name = "name" + NAMES.incrementAndGet();
-        // This pool cannot replace a blocked thread, so waiting for a future throws.
-        ExecutorService thread = disturbance == Disturbance.WAIT_THROWS
+        ExecutorService thread = disturbance == Disturbance.FULL_POOL
                 ? new ForkJoinPool(
                         1,
                         ForkJoinPool.defaultForkJoinWorkerThreadFactory,
@@ -176,11 +176,10 @@ final class BlockingMethodsTest {
         return switch (disturbance) {
             case INTERRUPT -> "interrupted|InterruptedException";
             case CLOSE -> isWatch || isCache ? "ok|closed" : "closed";
-            // Some waits do not ask the pool for another thread.
-            case WAIT_THROWS ->
+            case FULL_POOL ->
                 isCache || method.matches("(Semaphore(?!.holders)|Barrier|DistributedReadWriteLock).*")
                         ? Caller.OK
-                        : "RejectedExecutionException";
+                        : expected(method, Disturbance.QUEUED_TASKS);
             case QUEUED_TASKS, BUSY_EXECUTOR, BLOCKING_EXECUTOR, REJECTING_EXECUTOR, DIRECT_EXECUTOR ->
                 method.endsWith(".requestStepDown") ? ANSWERED + "|fence_lost" : ANSWERED;
         };

@@ -408,7 +408,7 @@ public final class Calls {
             Thread.currentThread().interrupt();
             invocation.end("interrupted", "the calling thread was interrupted");
         } catch (RuntimeException | Error waitFailed) {
-            // For example, a ForkJoinPool cannot add a thread to replace this one.
+            // For example, the heap is full.
             if (result.cancel(false)) {
                 throw waitFailed;
             }

@@ -12,6 +12,7 @@ import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -259,7 +260,7 @@ public final class Waiter implements AutoCloseable {
             if (Thread.currentThread().isVirtual()) {
                 wakeUps.acquire(); // The JDK never resumes a virtual thread whose timed wait starts with a full heap.
             } else if (kind == Kind.CALL) {
-                ForkJoinPool.managedBlock(blocker);
+                FutureWaits.block(blocker);
             } else {
                 blocker.block();
             }

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -12,8 +13,7 @@ import java.util.concurrent.TimeoutException;
  * queued tasks on the caller's stack. Such a task would reenter the caller's locks, delay it beyond its deadline, or
  * wait for a lock that is granted to the caller.
  *
- * <p>The {@code get} methods let the pool replace the blocked worker, and throw {@code RejectedExecutionException} if
- * it cannot.
+ * <p>The {@code get} methods let the pool replace the blocked worker if it can.
  */
 public final class FutureWaits {
     private static final long NO_TIMEOUT = Long.MAX_VALUE;
@@ -42,10 +42,19 @@ public final class FutureWaits {
         return future.join();
     }
 
+    /** Blocks once, also in a pool that cannot replace the worker. The client's own threads end its waits. */
+    public static void block(ForkJoinPool.ManagedBlocker blocker) throws InterruptedException {
+        try {
+            ForkJoinPool.managedBlock(blocker);
+        } catch (RejectedExecutionException poolIsFull) {
+            blocker.block();
+        }
+    }
+
     private static void await(CompletableFuture<?> future, long timeoutNanos) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
         var _ = future.whenComplete((result, failure) -> done.countDown());
-        ForkJoinPool.managedBlock(new ForkJoinPool.ManagedBlocker() {
+        block(new ForkJoinPool.ManagedBlocker() {
             @Override
             public boolean isReleasable() {
                 return future.isDone() || timeoutNanos <= 0;

@@ -41,7 +41,6 @@ public final class TimeLimit {
 
     /** Waits for the future within this limit, and returns whether it is done. Preserves the interrupt flag. */
     public boolean awaitUninterruptibly(CompletableFuture<?> future) {
-        // Unlike FutureWaits.get, a latch does not throw in a ForkJoinPool that cannot add a thread.
         CountDownLatch done = new CountDownLatch(1);
         var _ = future.whenComplete((result, failure) -> done.countDown());
         boolean interrupted = false;
