@@ -7,7 +7,7 @@ import java.time.Duration;
 enum AttemptPolicy {
     /** An attempt is late after half of the call's remaining time. */
     ORDINARY,
-    /** An attempt is late after half of the deadline, so there is no third. Nobody waits, and the work is repeated anyway. */
+    /** An attempt is late after half of the deadline, because the work is repeated anyway. The first may leave a silent server sooner. */
     BACKGROUND,
     /** Like {@link #ORDINARY}, but the response waits for an event, so its time says nothing about the server. */
     LONG_POLL,
@@ -28,7 +28,7 @@ enum AttemptPolicy {
 
     private static final long PROBING_NANOS_MAX = Duration.ofMillis(750).toNanos();
 
-    /** Returns when an attempt is late. That is never before its server's last response time has passed. */
+    /** Returns when an attempt is late. That is never before {@link #expectedNanos}. */
     long timeoutNanos(long deadlineNanos, long leftNanos, long responseNanos) {
         long nanos = switch (this) {
             case ORDINARY, LONG_POLL -> leftNanos / 2;
@@ -37,7 +37,13 @@ enum AttemptPolicy {
 
             case PROBING_RENEWAL -> Math.min(leftNanos / 4, PROBING_NANOS_MAX);
         };
-        return Math.max(nanos, responseNanos * 3 / 2);
+        return Math.max(nanos, expectedNanos(deadlineNanos, responseNanos));
+    }
+
+    /** Returns how long an attempt may take after a response that took this long. A renewal keeps time for a second one. */
+    long expectedNanos(long deadlineNanos, long responseNanos) {
+        long nanos = responseNanos * 3 / 2;
+        return this == RENEWAL || this == PROBING_RENEWAL ? Math.min(nanos, deadlineNanos / 3 * 2) : nanos;
     }
 
     /** Returns whether an attempt that is late gets more time if a retry would only compete with it. */

@@ -23,13 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /** Grants and tracks the leases that a client renews. Thread-safe. */
 public final class Leases implements AutoCloseable {
     /** The TTL of locks, permits and registrations, unless the application sets one. */
     public static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
+
+    private static final int PLATFORM_LOOPS_MAX = 16;
+
+    /** Limits the platform threads of {@link Waiter#startRepeating}. */
+    final Semaphore platformLoops = new Semaphore(PLATFORM_LOOPS_MAX);
 
     private final Calls calls;
     private final Scheduler timer;
@@ -41,7 +46,6 @@ public final class Leases implements AutoCloseable {
     private final LeaseRevoker releases;
     private final LossLog losses;
     private final Set<RenewingLease> renewing = ConcurrentHashMap.newKeySet();
-    private volatile LongConsumer responded = _ -> {};
     private volatile boolean releasesLocksOnClose;
 
     /** {@code threads} runs application callbacks, which may block. */
@@ -139,18 +143,6 @@ public final class Leases implements AutoCloseable {
         return observed(LeaseLoss.Kind.LEASE, "", lease);
     }
 
-    /** Sets the listener that gets the time at which each successful renewal or recipe call was sent. It must not block. */
-    public void onResponse(LongConsumer listener) {
-        responded = listener;
-    }
-
-    /** Reports the success of a call that has just started to the listener of {@link #onResponse}. */
-    <T> CompletableFuture<T> timed(CompletableFuture<T> call) {
-        long sentAtNanos = timer.nanoTime();
-        var _ = call.thenRun(() -> responded.accept(sentAtNanos));
-        return call;
-    }
-
     /**
      * Starts renewing a lease. If this method throws, the lease is not renewed.
      *
@@ -244,7 +236,7 @@ public final class Leases implements AutoCloseable {
             long lease, Cluster grantor, Duration deadline, RetryPacer.Job job) {
         Call<LeaseCalls.Granted> call =
                 LeaseCalls.keepAlive(lease, calls.defaults().withDeadline(deadline));
-        return timed(calls.startInternal(call.onlyIn(grantor).pacedBy(job)));
+        return calls.startInternal(call.onlyIn(grantor).pacedBy(job));
     }
 
     /** Sends these renewals in batches, which the servers combine into one log entry. */

@@ -12,6 +12,7 @@ import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.Cluster;
 import io.balsa.client.internal.routing.RetryPacer;
 import io.balsa.client.internal.support.DaemonThreads;
+import io.balsa.client.internal.support.FutureWaits;
 import io.balsa.client.internal.support.TimeLimit;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -109,8 +110,7 @@ public final class Waiter implements AutoCloseable {
     /** Starts a call, which counts toward the client's limit unless it is background work. */
     public <T> CompletableFuture<T> start(Call<T> call) {
         check();
-        return leases.timed(
-                kind == Kind.BACKGROUND ? calls.startInternal(paced(call)) : calls.startBlocking(paced(call)));
+        return kind == Kind.BACKGROUND ? calls.startInternal(paced(call)) : calls.startBlocking(paced(call));
     }
 
     /** Runs a call, retrying transient failures. A write keeps its idempotency key, whereas its write ID would change. */
@@ -260,7 +260,7 @@ public final class Waiter implements AutoCloseable {
             if (Thread.currentThread().isVirtual()) {
                 wakeUps.acquire(); // The JDK never resumes a virtual thread whose timed wait starts with a full heap.
             } else if (kind == Kind.CALL) {
-                ForkJoinPool.managedBlock(blocker);
+                FutureWaits.block(blocker);
             } else {
                 blocker.block();
             }
@@ -270,12 +270,21 @@ public final class Waiter implements AutoCloseable {
     }
 
     /**
-     * Repeats {@code round} on a virtual thread until the waiter is stopped, whatever it throws, and even with a full heap.
+     * Repeats {@code round} on a new thread until the waiter is stopped, whatever it throws, and even with a full heap.
      * Then runs {@code cleanup}, and closes the waiter.
+     *
+     * <p>A client's first few loops get platform threads, because the application may occupy all carrier threads, and a
+     * stalled candidate blocks its election for all others.
      */
     public void startRepeating(DaemonThreads threads, Runnable round, Runnable cleanup) {
         try {
-            threads.startVirtual(() -> repeat(round, cleanup));
+            Runnable loop = () -> repeat(round, cleanup);
+            if (!job.isOneOfMany && leases.platformLoops.tryAcquire()) {
+                var _ = done.thenRun(leases.platformLoops::release);
+                threads.newThread(loop).start();
+            } else {
+                threads.startVirtual(loop);
+            }
         } catch (RuntimeException | Error noThread) {
             cancel();
             repeat(round, cleanup);
