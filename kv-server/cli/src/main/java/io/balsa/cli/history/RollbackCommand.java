@@ -44,8 +44,8 @@ import picocli.CommandLine.ParentCommand;
             "Restore keys to their state at a revision, after showing the changes and asking for confirmation."
                     + " Requires 'balsa history on'.",
             "A rollback is a new write. It stops with exit code 3 rather than overwrite a concurrent change, and it"
-                    + " skips values whose lease has ended. It is atomic up to " + WritePlan.LIMITS
-                    + ". A larger one needs --files or --non-atomic.",
+                    + " skips values whose lease has ended, and newer keys that have a lease. It is atomic up to "
+                    + WritePlan.LIMITS + ". A larger one needs --files or --non-atomic.",
             "With --files, the prefix config/web means the directory config/web/. Otherwise, it also selects"
                     + " config/webhooks/, and --yes rejects a rollback that would change such a key."
         },
@@ -192,7 +192,7 @@ public final class RollbackCommand extends ClientCommand {
                         + commandTo(revision).with("--files"));
             }
             KeyValue restored = next.after();
-            Optional<String> obstacle = leases.obstacle(restored == null ? 0 : restored.lease());
+            Optional<String> obstacle = restored == null ? obstacleToDeleting(next) : leases.obstacle(restored.lease());
             if (obstacle.isPresent()) {
                 printer.printSkipped(next, obstacle.get());
                 skipped++;
@@ -216,6 +216,12 @@ public final class RollbackCommand extends ClientCommand {
             review.values().explain(printer, this::report);
         }
         return true;
+    }
+
+    /** A leased key may be a permit or a lock. Its holder follows only the lease, and would not notice the deletion. */
+    private static Optional<String> obstacleToDeleting(Difference difference) {
+        long lease = Objects.requireNonNull(difference.before()).lease();
+        return lease == 0 ? Optional.empty() : Optional.of("it ends with its lease, " + lease);
     }
 
     /** Reports that the rollback needs several transactions. Returns whether the user has allowed that. */

@@ -11,6 +11,7 @@ import io.balsa.client.HistoryLimits;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Lease;
 import io.balsa.client.ListQuery;
+import io.balsa.client.Semaphore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -374,6 +375,19 @@ final class HistoryCommandsTest {
             Run late = server.answer(rollback, () -> client.endLease(alive.id()), "y\n");
             assertThat(late.exit()).isEqualTo(3);
             assertThat(state("lease/")).isEmpty();
+        }
+    }
+
+    @Test
+    void rollbackKeepsTheNewKeysOfLiveLeases() {
+        String rollback = "rollback --prefix semaphores/ --yes --to " + put("semaphores/plain", "good");
+        put("semaphores/plain", "bad");
+        Semaphore semaphore = client.semaphore("db", 1).ttl(LONG);
+        try (var _ = semaphore.tryAcquire().orElseThrow()) {
+            String output = ok(rollback);
+            assertThat(semaphore.tryAcquire()).isEmpty();
+            assertThat(output).contains("skip semaphores/db/", "it ends with its lease", "rolled back 1 key");
+            assertThat(value("semaphores/plain")).isEqualTo("good");
         }
     }
 
