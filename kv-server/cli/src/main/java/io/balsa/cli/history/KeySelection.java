@@ -1,5 +1,7 @@
 package io.balsa.cli.history;
 
+import io.balsa.cli.keys.PrefixScope;
+import io.balsa.cli.plan.Difference;
 import io.balsa.cli.plan.Differences;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CompactedException;
@@ -8,6 +10,7 @@ import io.balsa.client.KeyValue;
 import io.balsa.client.ListQuery;
 import io.balsa.client.RevisionView;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -23,6 +26,8 @@ final class KeySelection {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "All keys with this prefix. Use '' for every key.")
     private @Nullable String prefix;
 
+    private boolean isNarrowed;
+
     /** Throws {@link IllegalArgumentException} unless exactly one of key and prefix was given. */
     void validate() {
         if ((key == null) == (prefix == null)) {
@@ -33,14 +38,32 @@ final class KeySelection {
     /** Returns null for a single key. */
     @Nullable
     String prefix() {
-        return prefix;
+        return isNarrowed ? prefix + "/" : prefix;
     }
 
     /** Narrows the prefix to its directory, as {@code push} and {@code pull} understand it. */
     void selectDirectory() {
-        if (prefix != null && !prefix.isEmpty() && !prefix.endsWith("/")) {
-            prefix += "/";
+        isNarrowed = isWiderThanDirectory();
+    }
+
+    private boolean isWiderThanDirectory() {
+        return prefix != null && !prefix.isEmpty() && !prefix.endsWith("/");
+    }
+
+    /** Returns a key that differs between the views, and that {@link #selectDirectory} excludes, or null. */
+    @Nullable
+    Key changeOutsideDirectory(BalsaClient client, RevisionView first, RevisionView second) {
+        if (!isWiderThanDirectory()) {
+            return null;
         }
+        PrefixScope scope = new PrefixScope(client, Objects.requireNonNull(prefix));
+        Differences all = new Differences(list(first, scope.prefix()), list(second, scope.prefix()));
+        for (Difference next = all.next(); next != null; next = all.next()) {
+            if (!scope.isInDirectory(next.key())) {
+                return next.key();
+            }
+        }
+        return null;
     }
 
     Differences compare(BalsaClient client, RevisionView first, RevisionView second) {
@@ -63,8 +86,11 @@ final class KeySelection {
         if (key != null) {
             return entry(client, view, key).stream().iterator();
         }
-        return view.list(ListQuery.prefix(prefix == null ? "" : prefix).withPageSize(PAGE_SIZE))
-                .iterator();
+        return list(view, Objects.requireNonNull(prefix()));
+    }
+
+    private static Iterator<KeyValue> list(RevisionView view, String prefix) {
+        return view.list(ListQuery.prefix(prefix).withPageSize(PAGE_SIZE)).iterator();
     }
 
     /**

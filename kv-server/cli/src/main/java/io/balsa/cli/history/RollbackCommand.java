@@ -21,6 +21,7 @@ import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
+import io.balsa.client.ForbiddenException;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RevisionView;
@@ -106,7 +107,10 @@ public final class RollbackCommand extends ClientCommand {
         RevisionView current = client.history().pin();
         Markers markers = null;
         CommandText command = commandTo(target.revision());
-        if (prefix != null && (split.holdsFiles() || new FileRollback(client, prefix, command).hasHadMarker())) {
+        if (split.holdsFiles()
+                || (prefix != null
+                        && new FileRollback(client, prefix, command).hasHadMarker()
+                        && keys.changeOutsideDirectory(client, current, target) == null)) {
             keys.selectDirectory();
             FileRollback tree = new FileRollback(client, Objects.requireNonNull(keys.prefix()), command);
             markers = tree.markers(current);
@@ -115,6 +119,9 @@ public final class RollbackCommand extends ClientCommand {
         try (WritePlan plan = new WritePlan()) {
             if (!prepare(client, keys.compare(client, current, target), target.revision(), markers != null, plan)) {
                 return ExitCodes.NOT_APPLIED;
+            }
+            if (split.holdsFiles() && plan.writes() == 0 && !Objects.requireNonNull(markers).exist()) {
+                requireNoExcludedChange(client, current, target);
             }
             if (review.isConfirmedInAdvance()) {
                 requireUnambiguous(client, command);
@@ -127,6 +134,23 @@ public final class RollbackCommand extends ClientCommand {
                 writer.allowParts();
             }
             return confirmAndApply(client, writer, target.revision());
+        }
+    }
+
+    /** Throws if {@code --files} has excluded all changes, as it does for a prefix that begins the name of a file. */
+    private void requireNoExcludedChange(BalsaClient client, RevisionView current, RevisionView target)
+            throws IOException {
+        Key excluded;
+        try {
+            excluded = keys.changeOutsideDirectory(client, current, target);
+        } catch (ForbiddenException mayReadOnlyTheDirectory) {
+            return;
+        }
+        if (excluded != null) {
+            throw new IOException("--files selects only the directory '"
+                    + Values.escaped(Objects.requireNonNull(keys.prefix())) + "', which has nothing to roll back, but '"
+                    + Values.escaped(excluded.toString()) + "' has changed; nothing was rolled back; roll that key back"
+                    + " without --files, or end the prefix with a slash to ignore it");
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.history.HistoryServer.Run;
+import io.balsa.cli.plan.Markers;
 import io.balsa.cli.support.Times;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
@@ -253,6 +254,35 @@ final class HistoryCommandsTest {
         ok("rollback --files --prefix files/web --yes --to " + good);
         assertThat(value("files/web/site")).isEqualTo("good");
         assertThat(value("files/webhooks/secret")).isEqualTo("rotated");
+    }
+
+    @Test
+    void rollbackOfFilesFailsIfOnlyKeysOutsideTheDirectoryHaveChanged() {
+        String rollback = "rollback --files --yes --to " + put("flat/orders.yml", "good") + " --prefix ";
+        assertThat(ok(rollback + "flat/orders")).contains("nothing to roll back");
+        put("flat/orders.yml", "bad");
+        for (String prefix : List.of("flat/orders", "flat/orders.yml")) {
+            Run run = server.run(rollback + prefix);
+            assertThat(run.exit()).isEqualTo(4);
+            assertThat(run.err()).contains("'" + prefix + "/'", "'flat/orders.yml'", "without --files");
+        }
+        assertThat(ok(rollback + "flat/orders/")).contains("nothing to roll back");
+        assertThat(value("flat/orders.yml")).isEqualTo("bad");
+    }
+
+    @Test
+    void earlierLargePushDoesNotNarrowThePrefixOfARollback() {
+        put("pushed/web" + Markers.SUFFIX, "pushed/web/");
+        client.delete("pushed/web" + Markers.SUFFIX);
+        String rollback = "rollback --prefix pushed/web --yes --to " + put("pushed/web", "good");
+        put("pushed/web", "bad");
+        ok(rollback);
+        assertThat(value("pushed/web")).isEqualTo("good");
+
+        put("pushed/web.yml", "new");
+        Run run = server.run(rollback);
+        assertThat(run.exit()).isEqualTo(4);
+        assertThat(run.err()).contains("ambiguous", "'pushed/web.yml'");
     }
 
     @Test
