@@ -46,6 +46,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.AsyncConfigurer;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -321,6 +322,34 @@ class ElectionsIT {
             held.close();
             assertThat(instance.nextEvent(LeadershipLostEvent.class).fence()).isEqualTo(held.fence());
             assertThat(instance.nextEvent(LeadershipGainedEvent.class).fence()).isGreaterThan(held.fence());
+        }
+    }
+
+    static class Consumers {
+        final BlockingQueue<String> stopped = new LinkedBlockingQueue<>();
+
+        @EventListener(LeadershipLostEvent.class)
+        @Order(1)
+        void stopFirst() {
+            stopped.add("first");
+            throw new IllegalStateException("a failing listener");
+        }
+
+        @EventListener(LeadershipLostEvent.class)
+        @Order(2)
+        void stopSecond() {
+            stopped.add("second");
+        }
+    }
+
+    @Test
+    void aFailingListenerDoesNotHideTheLossFromTheOthers() throws Exception {
+        Consumers consumers = new Consumers();
+        try (Instance instance = start(List.of("balsa.election.name=" + election), consumers)) {
+            instance.nextEvent(LeadershipGainedEvent.class).held().close();
+            instance.nextEvent(LeadershipLostEvent.class);
+            instance.nextEvent(LeadershipGainedEvent.class);
+            assertThat(consumers.stopped).containsExactly("first", "second");
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -35,7 +35,7 @@ public final class Candidacies {
     private final Supplier<List<LeaderHealthCheck>> checks;
     private final Environment environment;
     private final Supplier<BalsaClient> client;
-    private final ApplicationEventPublisher events;
+    private final ApplicationContext events;
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     /** The elections that were joined explicitly. The others require an active schedule. */
     private final Set<String> joined = ConcurrentHashMap.newKeySet();
@@ -59,7 +59,7 @@ public final class Candidacies {
             Supplier<List<LeaderHealthCheck>> checks,
             Environment environment,
             Supplier<BalsaClient> client,
-            ApplicationEventPublisher events) {
+            ApplicationContext events) {
         this.properties = properties;
         this.checkProperties = checkProperties;
         this.checks = checks;

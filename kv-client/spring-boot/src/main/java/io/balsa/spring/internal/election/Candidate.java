@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 
 /**
  * This instance's participation in one election. The election's own thread never runs application code, so nothing
@@ -28,7 +28,7 @@ public final class Candidate {
 
     private final BackgroundLog background = new BackgroundLog();
     private final String name;
-    private final ApplicationEventPublisher events;
+    private final ApplicationContext events;
     private final Runnable termBegan;
     private final Duration gracePeriod;
     private final LeaderElection election;
@@ -42,7 +42,7 @@ public final class Candidate {
     Candidate(
             DistributedLock lock,
             @Nullable HealthCheck check,
-            ApplicationEventPublisher events,
+            ApplicationContext events,
             Runnable termBegan,
             Duration gracePeriod) {
         this.gracePeriod = gracePeriod;

@@ -9,7 +9,8 @@ import java.util.Arrays;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ErrorHandler;
 
 /** Publishes the two events of one term in order, on a dedicated thread. */
 final class TermEvents {
@@ -18,15 +19,17 @@ final class TermEvents {
 
     private final Term term;
     private final Held held;
-    private final ApplicationEventPublisher events;
+    private final ApplicationContext events;
     private final Thread thread;
     private final Term.Run gained;
+    /** Created in advance, because the heap may be full when the leadership ends. */
+    private final ErrorHandler lostFailures = this::lostListenerFailed;
 
     // Guarded by this.
     private @Nullable String reason;
     private boolean abandoned;
 
-    TermEvents(Term term, ApplicationEventPublisher events) {
+    TermEvents(Term term, ApplicationContext events) {
         this.term = term;
         this.held = term.held();
         this.events = events;
@@ -106,7 +109,7 @@ final class TermEvents {
      */
     private void publishGained() throws InterruptedException {
         try {
-            events.publishEvent(new LeadershipGainedEvent(held));
+            EventDelivery.publish(events, new LeadershipGainedEvent(held), null);
         } catch (UndeclaredThrowableException wrapped) {
             if (wrapped.getCause() instanceof InterruptedException interrupt) {
                 throw interrupt;
@@ -125,13 +128,20 @@ final class TermEvents {
      */
     private boolean publishLost() {
         try {
-            events.publishEvent(new LeadershipLostEvent(held.name(), held.fence(), awaitReason()));
+            EventDelivery.publish(events, new LeadershipLostEvent(held.name(), held.fence(), awaitReason()), lostFailures);
         } catch (OutOfMemoryError full) {
             return false;
         } catch (Throwable failure) {
             log(failure);
         }
         return true;
+    }
+
+    private void lostListenerFailed(Throwable failure) {
+        if (failure instanceof OutOfMemoryError full) {
+            throw full;
+        }
+        log(failure);
     }
 
     private synchronized String awaitReason() {
