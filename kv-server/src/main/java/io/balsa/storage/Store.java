@@ -51,7 +51,7 @@ public final class Store implements AutoCloseable {
      */
     public record MapBytes(long log, long state) {
         public static final MapBytes DEFAULT = Platform.CURRENT.allocatesMaps()
-                ? new MapBytes(256 << 20, 512 << 20)
+                ? new MapBytes(256 << 20, 1 << 30)
                 : new MapBytes(LmdbLog.MAP_BYTES_DEFAULT, BufferedState.MAP_BYTES_DEFAULT);
 
         /** The journal, the reserve, the write-ahead log and the small files. */

@@ -189,7 +189,7 @@ public final class ServerOptions {
             names = "--state-map-gb",
             paramLabel = "GIB",
             description = "Size of the memory map for the stored data. The data and the history can use"
-                    + " half of it. Default: 256, or half a GiB on Windows")
+                    + " half of it. Default: 256, or 1 on Windows")
     private @Nullable Integer stateMapGib;
 
     /** For {@code balsa-junit}: where maps take disk space, replaces their sizes so that all files fit in this size. */
@@ -497,11 +497,13 @@ public final class ServerOptions {
     }
 
     private DiskSpace.Limits space() {
+        // The default map also has space for history at its default limit.
+        long mapBytes = stateMapGib == null && testDiskMib == null ? maps().state() / 2 : maps().state();
         return new DiskSpace.Limits(
                 suitedToMap(
                         within("--quota-mb", quotaMib, 1, 1 << 26) << 20,
                         ServerConfig.QUOTA_MIB_DEFAULT << 20,
-                        maps().state()),
+                        mapBytes),
                 within("--min-free-mb", minFreeMib, 0, 1 << 26) << 20);
     }
 
