@@ -89,9 +89,9 @@ find_java() {
 # accepts_option server|command|file OPTION: succeeds if Balsa's JVM should get this option from the environment.
 # - A server gets all but another jar's class archive or AOT cache, and a debugger, whose port only one process can open.
 # - A command gets the system properties, such as a trust store, unless they open a port or name another program's classes. It also
-#   gets limits on memory, if the heap stays large enough, and a file that has only such options.
+#   gets limits on memory, if they leave it enough, and a file that has only such options.
 accepts_option() {
-  local file heap='^-Xmx([1-9][0-9]*[gG]|(6[4-9]|[7-9][0-9]|[1-9][0-9]{2,})[mM])$'
+  local file ample='^-(Xmx|XX:MaxDirectMemorySize=)([1-9][0-9]*[gG]|(6[4-9]|[7-9][0-9]|[1-9][0-9]{2,})[mM])$'
   if [[ $1 == server ]]; then
     case $2 in
       -XX:AOT* | -XX:SharedArchiveFile=* | -XX:ArchiveClassesAtExit=* | -XX:+AutoCreateSharedArchive | -Xshare:on) return 1 ;;
@@ -104,14 +104,14 @@ accepts_option() {
     -D*) return 0 ;;
     # A JVM needs these to start under ulimit -v.
     -XX:CompressedClassSpaceSize=* | -XX:ReservedCodeCacheSize=* | -XX:MaxMetaspaceSize=* | -XX:MaxRAM=*) return 0 ;;
-    -XX:ActiveProcessorCount=*) return 0 ;;
+    -XX:ActiveProcessorCount=* | -XX:MaxRAMPercentage=*) return 0 ;;
     # A file's options are not copied into the variable, because the JVM prints that, and the file may have a password.
     @* | -XX:VMOptionsFile=*)
       file=${2#@}
       file=${file#-XX:VMOptionsFile=}
       [[ $1 == command && -f $file ]] && (select_options file "$(grep -v '^ *#' "$file")")
       ;;
-    *) [[ $2 =~ $heap ]] ;;
+    *) [[ $2 =~ $ample ]] ;;
   esac
 }
 

@@ -112,6 +112,14 @@ final class JavaOptionsTest {
     }
 
     @Test
+    void commandGetsTheMemoryLimitsOfAContainerUnlessTheyAreTooSmall() throws Exception {
+        String limits = "-XX:MaxRAMPercentage=75.0 -XX:MaxDirectMemorySize=1g";
+        Run run = bash(
+                Map.of("JAVA_TOOL_OPTIONS", limits + " -XX:MaxDirectMemorySize=10M"), "bash bin/balsa get java.version");
+        assertThat(run.err()).contains(limits).doesNotContain("10M");
+    }
+
+    @Test
     void serverGetsItsAgents() throws Exception {
         Run run = bash(Map.of("JAVA_TOOL_OPTIONS", "-javaagent:absent.jar"), "bash bin/balsa server java.version");
         assertThat(run.exit()).isNotZero();
