@@ -4,6 +4,7 @@ import io.balsa.cli.support.ClientCommand;
 import io.balsa.cli.support.CommandText;
 import io.balsa.cli.support.DurationConverter;
 import io.balsa.cli.support.ExitCodes;
+import io.balsa.cli.support.FenceOptions;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,7 +34,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  balsa drain orders worker-a",
             "",
-            "Exit codes: 1 no such worker, 3 the drain was ended meanwhile, 4 refused, for example for the last active worker, 5 the drain may be in force, but the handover was not seen to finish."
+            "Exit codes: 1 no such worker, 3 the drain was ended meanwhile or the fencing token is not current, 4 refused, for example for the last active worker, 5 the drain may be in force, but the handover was not seen to finish."
         })
 public final class DrainCommand extends ClientCommand {
     private static final CallOption CURRENT = CallOption.consistency(Consistency.LINEARIZABLE);
@@ -43,6 +45,9 @@ public final class DrainCommand extends ClientCommand {
 
     @Parameters(index = "1", paramLabel = "WORKER", description = "Name of the worker.")
     private String name = "";
+
+    @Mixin
+    private final FenceOptions fence = new FenceOptions();
 
     @Option(names = "--force", description = "Drain even the last active worker, which leaves all partitions unowned.")
     private boolean force;
@@ -91,6 +96,7 @@ public final class DrainCommand extends ClientCommand {
     }
 
     private int drain(BalsaClient client, GroupKeys keys) {
+        CallOption[] fenced = fence.options().toArray(CallOption[]::new);
         while (true) {
             Group group = Groups.read(client, keys, CURRENT);
             if (group.drained().contains(name)) {
@@ -112,7 +118,7 @@ public final class DrainCommand extends ClientCommand {
                 // Two concurrent commands must not drain the last two workers.
                 guard = Txn.when(Txn.present(keys.member(other)), Txn.absent(keys.drained(other)));
             }
-            if (client.commit(guard.then(Txn.put(keys.drained(name), ""))).succeeded()) {
+            if (client.commit(guard.then(Txn.put(keys.drained(name), "")), fenced).succeeded()) {
                 return ExitCodes.OK;
             }
         }

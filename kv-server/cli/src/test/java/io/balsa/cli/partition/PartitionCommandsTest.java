@@ -107,6 +107,20 @@ final class PartitionCommandsTest {
     }
 
     @Test
+    void drainAndUndrainWriteOnlyWhileTheirLockIsHeld() {
+        join("a", IDLE, 4);
+        try (var held = client.lock("deploy").ttl(Duration.ofHours(1)).acquire(LocalNode.WAIT_MAX)) {
+            String current = " --fence deploy=" + held.fence();
+            String stale = " --fence deploy=" + (held.fence() + 1);
+            assertThat(balsa("drain orders a --force" + stale).exit()).isEqualTo(3);
+            assertThat(balsa("undrain orders a" + current).exit()).isOne();
+            assertThat(balsa("drain orders a --force" + current).exit()).isZero();
+            assertThat(balsa("undrain orders a" + stale).exit()).isEqualTo(3);
+            assertThat(balsa("undrain orders a" + current).exit()).isZero();
+        }
+    }
+
+    @Test
     void stuckTaskIsShownAsMovingAndFailsTheWait() {
         CompletableFuture<Boolean> unstuck = new CompletableFuture<>();
         try {
