@@ -98,6 +98,13 @@ final class AddressCheck {
                     "--advertise-raft",
                     "the advertised address " + raft + " would make other servers connect to themselves",
                     "Set it to an address at which other servers can reach this server.");
+        } else if (Listeners.isLoopback(addresses.raft()) && !Listeners.isLoopback(raft)) {
+            report.warning(
+                    "raft-loopback",
+                    "--raft " + addresses.raft(),
+                    "other servers connect to this server at " + raft + ", but it listens only on a loopback address",
+                    "Unless a proxy forwards their connections, listen on that address. In a container, set"
+                            + " BALSA_SERVER_RAFT=0.0.0.0:" + addresses.raft().port() + ".");
         }
         HostAndPort listed = config.cluster().peers().getOrDefault(config.id(), raft);
         if (raft.equals(addresses.raft()) && listed.host().equals(raft.host()) && listed.port() != raft.port()) {

@@ -122,6 +122,14 @@ final class ListenersTest {
     }
 
     @Test
+    void raftPortOnLoopbackCausesAStartupWarningIfAnotherHostIsAdvertised() throws IOException {
+        doors("10.0.0.4:8081", null, "127.0.0.1:9081", "localhost:19081");
+        assertThat(warnings()).isEmpty();
+        doors("10.0.0.4:8081", null, "127.0.0.1:9081", "n1:9081");
+        assertThat(warnings()).singleElement().asString().contains("n1:9081", "BALSA_SERVER_RAFT=0.0.0.0:9081");
+    }
+
+    @Test
     void httpsIsAdvertisedOnlyWhenTlsIsRequired() throws IOException {
         assertThat(httpUrl(null, true)).isEqualTo("http://10.0.0.4:8081");
         assertThat(httpUrl(null, false)).isEqualTo("https://10.0.0.4:8081");
