@@ -61,9 +61,10 @@ public final class ProtectedMode {
 
         /** Returns the error for a request with this {@code Host} header, which a proxy may have set. */
         public String message(@Nullable String host) {
-            boolean isQuoted =
-                    (this == FOREIGN_HOST || this == FORWARDED) && host != null && host.length() <= HOST_CHARS_MAX;
-            return reason + (isQuoted ? (this == FORWARDED ? " (Host: " : " (") + host + ")" : "") + "; " + remedy;
+            if ((this != FOREIGN_HOST && this != FORWARDED) || host == null || host.length() > HOST_CHARS_MAX) {
+                return reason + "; " + remedy;
+            }
+            return reason + " (" + (this == FORWARDED ? "Host: " + nameOf(host) : host) + "); " + remedy;
         }
 
         /** Logs the rejection, unless it is transient. */
@@ -189,7 +190,7 @@ public final class ProtectedMode {
 
     /** Returns the name in lower case, without a port and a final dot. */
     private static String nameOf(String host) {
-        int port = host.indexOf(':');
+        int port = host.indexOf(':', host.startsWith("[") ? host.indexOf(']') : 0);
         String name = (port < 0 ? host : host.substring(0, port)).toLowerCase(Locale.ROOT);
         return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     }

@@ -394,7 +394,7 @@ public final class ServerOptions {
                 ? List.of()
                 : Stream.of(allowedHosts.split(",", -1)).map(String::strip).toList();
         for (String name : names) {
-            if (!name.matches("[\\w.-]+")) {
+            if (!name.matches("[\\w.-]+|\\[[\\p{XDigit}:.]+]")) {
                 throw new IllegalArgumentException("--allowed-hosts: '" + name
                         + "' is not a host name; expected one without a scheme or port, such as balsa.example.com");
             }

@@ -54,6 +54,12 @@ final class ProtectedModeTest {
     }
 
     @Test
+    void rejectionOfAProxyQuotesTheHostAsTheOptionAcceptsIt() {
+        assertThat(Rejection.FORWARDED.message("127.0.0.1:8081")).contains("(Host: 127.0.0.1)");
+        assertThat(Rejection.FORWARDED.message("[::1]:8081")).contains("(Host: [::1])");
+    }
+
+    @Test
     void remoteClientIsRejectedWithBothRemediesUntilAuthenticationIsOn() {
         assertThat(mode.check(false, null, _ -> false)).isEqualTo(Rejection.REMOTE_CLIENT);
         assertThat(Rejection.REMOTE_CLIENT.message(null)).contains("--auth ", "--allow-unauthenticated");

@@ -85,6 +85,8 @@ final class ExposureCheckTest {
         "--allowed-hosts a.test, A.test:443,",
         "--allowed-hosts a.test, ,",
         "--allowed-hosts 127.0.0.1, 127.0.0.1:8081,",
+        "--allowed-hosts [::1], [::1]:8081,",
+        "--allowed-hosts [::1], [::2]:8081, FORWARDED",
         OPEN + ", a.test,",
         OPEN + "--allowed-hosts a.test, 127.0.0.1,"
     })
@@ -134,7 +136,7 @@ final class ExposureCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"http://a.test", "a.test:8080", "*", "a.test,"})
+    @ValueSource(strings = {"http://a.test", "a.test:8080", "*", "a.test,", "[::1]:8081"})
     void allowedHostsMustBePlainNames(String names) {
         assertThatThrownBy(() -> check("--allowed-hosts " + names)).hasMessageContaining("is not a host name");
     }
