@@ -2,6 +2,8 @@ package io.balsa.port.etcd.server;
 
 import io.balsa.port.admission.Budgets;
 import io.balsa.port.admission.RefusalLog;
+import io.balsa.port.etcd.rpc.Method;
+import io.balsa.port.etcd.rpc.Methods;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -19,6 +21,9 @@ final class CallLimit {
      */
     private static final int REJECTED_SLOTS_MAX = 8_192;
 
+    /** The slots that only probes can take, because a failed probe restarts a busy server. */
+    private static final int PROBE_SLOTS = 256;
+
     private final int max;
     private final RefusalLog refusals;
     private final AtomicInteger open = new AtomicInteger();
@@ -35,8 +40,9 @@ final class CallLimit {
     }
 
     /** Takes slots for a new call. Returns false, and takes none, if too many calls are open. */
-    boolean tryEnter(int slots, boolean longLived) {
-        if (open.addAndGet(slots) <= (longLived ? max / 2 : max)) {
+    boolean tryEnter(int slots, Method<?, ?> method) {
+        int limit = method.kind().isLongLived() ? max / 2 : max + (Methods.isProbe(method) ? PROBE_SLOTS : 0);
+        if (open.addAndGet(slots) <= limit) {
             return true;
         }
         open.addAndGet(-slots);

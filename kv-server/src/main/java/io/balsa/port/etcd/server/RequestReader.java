@@ -5,6 +5,7 @@ import io.balsa.port.admission.AdmittedRequest;
 import io.balsa.port.admission.LoopPacer;
 import io.balsa.port.etcd.rpc.Errors;
 import io.balsa.port.etcd.rpc.Method;
+import io.balsa.port.etcd.rpc.Methods;
 import io.balsa.port.etcd.rpc.RequestStream;
 import io.balsa.port.etcd.rpc.RpcException;
 import io.balsa.port.etcd.rpc.ServerState;
@@ -150,11 +151,13 @@ final class RequestReader<Q extends Message> {
         return length == null ? 0 : (int) Math.min(BUFFER_BYTES_MAX, Long.parseLong(length));
     }
 
-    /** Raises a unary call's reservation in the request budget to cover a body of {@code total} bytes. */
+    /** Raises a unary call's reservation in the request budget to cover a body of {@code total} bytes. A probe needs none. */
     private void admit(int total) {
         int more = total - Math.max(0, admittedBytes);
         if (admittedBytes < 0) {
-            admitted.enter(total);
+            if (total > UNCHARGED_BYTES || method.kind().isLongLived() || !Methods.isProbe(method)) {
+                admitted.enter(total);
+            }
         } else if (more > 0) {
             admitted.addBytes(more);
         } else {

@@ -112,7 +112,7 @@ final class ServerCall<Q extends Message, R extends Message> implements Call<R> 
         request.response().closeHandler(_ -> disconnected());
         CallLimit calls = connection.dispatcher.calls;
         slots = CallLimit.slots(VertxHttp.headerBytes(request));
-        rejected = refusal != null || !calls.tryEnter(slots, method.kind().isLongLived());
+        rejected = refusal != null || !calls.tryEnter(slots, method);
         if (!rejected) {
             guarded(this::openHandler);
         } else if (calls.enterRejected(slots)) {

@@ -690,6 +690,38 @@ final class EtcdServerTest {
     }
 
     @Test
+    void probeIsServedAboveTheRateLimit() throws Exception {
+        try (EchoServer limited = new EchoServer(vertx, directory, new ClientLimits(1, 0, 100), NEVER_MILLIS);
+                EtcdClient only = EtcdClient.connect(limited.port)) {
+            only.call(Methods.RANGE, RangeRequest.newBuilder().setLimit(1 << 20).build());
+            assertThat(only.failure(Methods.PUT, PUT)).isEqualTo(Errors.TOO_MANY_REQUESTS);
+            assertThat(only.call(Methods.HEALTH_CHECK, Methods.HEALTH_CHECK.request()))
+                    .isEqualTo(Methods.HEALTH_CHECK.response());
+            limited.awaitIdle();
+        }
+    }
+
+    @Test
+    void probeIsServedWhileOtherCallsTakeAllSlots() throws Exception {
+        int slots = (int) (EchoServer.RESPONSE_BYTES / (8 << 10));
+        int calls = slots / 3 + slots % 3;
+        try (EchoServer full = new EchoServer(vertx, directory, ClientLimits.DEFAULT, NEVER_MILLIS);
+                EtcdClient only = EtcdClient.connect(full.port)) {
+            EtcdClient threeSlots = only.with("padding", "x".repeat(5_000));
+            for (int i = 0; i < calls; i++) {
+                var _ = (i < slots / 3 ? threeSlots : only)
+                        .start(Methods.COMPACT, CompactionRequest.getDefaultInstance());
+            }
+            eventually(() -> assertThat(full.waiting).hasSize(calls));
+            assertThat(only.failure(Methods.PUT, PUT)).isEqualTo(Errors.TOO_MANY_REQUESTS);
+            assertThat(only.call(Methods.HEALTH_CHECK, Methods.HEALTH_CHECK.request()))
+                    .isEqualTo(Methods.HEALTH_CHECK.response());
+            full.waiting.forEach(Runnable::run);
+            full.awaitIdle();
+        }
+    }
+
+    @Test
     void admittedConnectionsDoNotStopThePortFromAccepting() throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try (EchoServer crowded = new EchoServer(vertx, directory, ClientLimits.DEFAULT, NEVER_MILLIS)) {
