@@ -178,7 +178,7 @@ public final class Server implements AutoCloseable {
         ForwardingNode forwarding = openForwarding(node);
         ExposureCheck exposure = new ExposureCheck(config);
         shared = clientServices(node, forwarding, httpConfig.limits(), exposure);
-        api = api(forwarding, recordHolders(core, loop));
+        api = api(forwarding, recordHolders(core, loop), exposure);
         audit = closeStack.closeLater(
                 new AuditLog(config.auditLog(), config.id().toString(), config.dataDirectory()));
         http = httpServer(httpConfig);
@@ -326,12 +326,13 @@ public final class Server implements AutoCloseable {
         return server;
     }
 
-    private Api api(ForwardingNode forwarding, LockHistory lockHistory) {
+    private Api api(ForwardingNode forwarding, LockHistory lockHistory, ExposureCheck exposure) {
         return new Api(
                 shared.cluster(),
                 new LocalSettings(
                         store.directory().id(),
                         config.access().authEnabled(),
+                        exposure.isRaftOpen(),
                         tls::expiry,
                         listeners.raftAddress().toString(),
                         config.location(),

@@ -136,6 +136,7 @@ public class HttpBenchmark {
                         new LocalSettings(
                                 "",
                                 false,
+                                false,
                                 () -> null,
                                 null,
                                 Location.UNKNOWN,

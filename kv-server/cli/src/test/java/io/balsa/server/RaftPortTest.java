@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.cli.Balsa;
+import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.client.BalsaClient;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.testkit.Directories;
@@ -89,6 +91,29 @@ final class RaftPortTest {
         assertThatThrownBy(() -> node.start("--raft=0.0.0.0:" + node.raftPort, "--auth"))
                 .hasMessageContainingAll("--operator-token", "--tls-ca", "--tls-optional");
         assertThat(node.data).doesNotExist();
+    }
+
+    @Test
+    void openRaftPortIsReportedOnceAuthenticationIsOn() throws Exception {
+        LocalNode node = nodes.getFirst();
+        String[] open = {
+            LocalNode.peers(node), LocalNode.SOLE_VOTER, "--raft=0.0.0.0:" + node.raftPort, "--allow-unauthenticated"
+        };
+        node.start(open);
+        node.awaitReady();
+        assertThat(node.balsa("status")).doesNotContain("raft-open");
+        Path operator = directory.resolve("operator.token");
+        assertThat(node.balsa("access", "on", "--write=" + operator)).contains("act as a server", "--operator-token");
+        String[] doctor = {"--endpoints=" + node.url, "--token-file=" + operator, "--timeout=2m"};
+        assertThat(LocalNode.run(Balsa.forSingleCommand(new DoctorCommand()), doctor)
+                        .output())
+                .contains("raft-open");
+
+        node.stop();
+        give(node, token);
+        node.start(withToken(node, open));
+        node.awaitReady();
+        assertThat(node.balsa("status", "--token-file=" + operator)).doesNotContain("raft-open");
     }
 
     @Test

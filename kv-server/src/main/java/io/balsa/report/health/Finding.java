@@ -14,6 +14,8 @@ public record Finding(String name, String where, String what, String mend) {
     /** The name of a finding about something that could not be checked. */
     public static final String NOT_CHECKED = "not-checked";
 
+    public static final String RAFT_OPEN = "raft-open";
+
     static Finding read(JsonObject json) {
         return new Finding(json.text("name"), json.text("where"), json.text("what"), json.text("mend"));
     }

@@ -110,6 +110,7 @@ public final class HealthCheck {
             }
         }
         ServerChecks.authentication(observations.reports().values()).ifPresent(findings::add);
+        ServerChecks.openRaftPorts(observations.reports().values()).ifPresent(findings::add);
         findings.addAll(SharedSettings.differences(observations.reports().values()));
         return verdict();
     }

@@ -109,6 +109,27 @@ final class ServerChecks {
                                 + " remove --auth from the servers' settings instead."));
     }
 
+    /** Returns a single finding if authentication is on, and any server's Raft port bypasses it. */
+    static Optional<Finding> openRaftPorts(Collection<Observations.Report> reports) {
+        List<String> open = reports.stream()
+                .map(Observations.Report::status)
+                .filter(status -> status.isTrue("raftPortOpen"))
+                .map(status -> status.text("id"))
+                .sorted()
+                .toList();
+        boolean authenticates = reports.stream()
+                .anyMatch(report -> report.status().text("authentication").equals("on"));
+        if (open.isEmpty() || !authenticates) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                Finding.RAFT_OPEN,
+                String.join(", ", open),
+                "despite authentication, anyone who can reach the Raft port could act as a server, and read and change all data",
+                "Give all servers the same --operator-token, or certificates, and then remove --tls-optional."
+                        + " See \"The Raft port\" in docs/operating/security.md."));
+    }
+
     /** @param isDispensable whether the cluster can do without this server's data */
     static Finding noSpaceForSnapshot(JsonObject status, boolean isDispensable) {
         long missing = status.number("snapshotMissingBytes", 0);

@@ -4,6 +4,7 @@ import static io.balsa.base.logging.ServerLog.LOG;
 
 import io.balsa.port.admission.ProtectedMode;
 import io.balsa.port.admission.ProtectedMode.Clients;
+import io.balsa.report.health.Finding;
 import io.balsa.server.config.Listeners;
 import io.balsa.server.config.ServerConfig;
 import io.balsa.tls.TlsConfig;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives from the settings what other hosts can reach without authentication. */
 public final class ExposureCheck {
-    private static final String RAFT_OPEN = "raft-open";
-
     private final ServerConfig config;
 
     public ExposureCheck(ServerConfig config) {
@@ -60,7 +59,8 @@ public final class ExposureCheck {
         return tls == null || tls.isOpen();
     }
 
-    private boolean isRaftOpen() {
+    /** Returns whether other hosts can use the Raft port without a credential. */
+    public boolean isRaftOpen() {
         return !Listeners.isLoopback(config.addresses().raft())
                 && isOpen(config.tls().raft());
     }
@@ -88,13 +88,13 @@ public final class ExposureCheck {
         String problem = "anyone who can reach this port could act as a server, and read and change all data";
         if (config.tls().raft() != null) {
             report.warning(
-                    RAFT_OPEN,
+                    Finding.RAFT_OPEN,
                     setting,
                     "with --tls-optional, " + problem,
                     "Remove --tls-optional as soon as all servers use TLS.");
         } else if (config.access().authEnabled() || !config.access().allowsUnauthenticated()) {
             report.error(
-                    RAFT_OPEN,
+                    Finding.RAFT_OPEN,
                     setting,
                     problem,
                     "Give all servers the same random token with --operator-token FILE, or certificates with --tls-ca."

@@ -131,6 +131,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 new LocalSettings(
                         "d1",
                         false,
+                        false,
                         () -> null,
                         null,
                         Location.UNKNOWN,

@@ -6,7 +6,9 @@ import io.balsa.cli.support.Json;
 import io.balsa.cli.support.Table;
 import io.balsa.client.AccessStatus;
 import io.balsa.client.BalsaClient;
+import io.balsa.client.BalsaException;
 import io.balsa.client.NewToken;
+import io.balsa.report.health.Finding;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,6 +67,19 @@ public final class AccessCommand {
         void undoCreation(BalsaClient client, NewToken lost) {
             try (BalsaClient operator = options.builder().token(lost.secret()).build()) {
                 operator.access().disable();
+            }
+        }
+
+        @Override
+        void delivered(NewToken token) {
+            try (BalsaClient operator = options.builder().token(token.secret()).build()) {
+                operator.cluster().findings().stream()
+                        .filter(found -> found.name().equals(Finding.RAFT_OPEN))
+                        .forEach(found -> report(ExitCodes.oneLine(
+                                "warning: " + found.location() + ": " + found.problem() + ". " + found.remedy())));
+            } catch (BalsaException failure) {
+                report("authentication is on, but the Raft ports were not checked: "
+                        + ExitCodes.oneLine(failure.getMessage()));
             }
         }
 

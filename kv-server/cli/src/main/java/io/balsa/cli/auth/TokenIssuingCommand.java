@@ -29,6 +29,9 @@ abstract class TokenIssuingCommand extends ClientCommand {
     /** Undoes the creation of a token that could not be printed or saved. */
     abstract void undoCreation(BalsaClient client, NewToken lost);
 
+    /** Called once the token has been printed or saved. */
+    void delivered(NewToken token) {}
+
     /** Writes the JSON fields other than the token itself. */
     abstract void describe(JsonGenerator json, NewToken token);
 
@@ -40,6 +43,7 @@ abstract class TokenIssuingCommand extends ClientCommand {
             NewToken token = create(client);
             if (token != null) {
                 deliver(client, token, written);
+                delivered(token);
             }
         }
         return ExitCodes.OK;

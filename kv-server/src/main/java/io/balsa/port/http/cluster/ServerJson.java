@@ -76,6 +76,9 @@ public final class ServerJson {
         json.field("dataDirectoryId", local.directoryId());
         json.field("commandVersion", status.membership().commandVersion());
         json.field("authentication", authentication());
+        if (local.isRaftOpen()) {
+            json.field("raftPortOpen", true);
+        }
         json.nullable("certificateExpiresAt", local.certificateExpiry().get());
         location(json);
         json.field("connections", local.connections().getAsInt());

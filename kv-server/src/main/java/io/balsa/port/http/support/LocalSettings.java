@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of this server that the API reports or depends on.
  *
  * @param hasAuthSetting whether it was started with {@code --auth}
+ * @param isRaftOpen whether other hosts can use its Raft port without a credential
  * @param certificateExpiry when the first of its TLS certificates expires; null without TLS
  * @param raftAddress the address that it advertises to other servers, or null if it is unknown
  * @param shared the settings that must be equal on all members, by option name
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record LocalSettings(
         String directoryId,
         boolean hasAuthSetting,
+        boolean isRaftOpen,
         Supplier<@Nullable Instant> certificateExpiry,
         @Nullable String raftAddress,
         Location location,
