@@ -57,6 +57,7 @@ import io.balsa.server.vitals.PeerReports;
 import io.balsa.server.vitals.StallAlarm;
 import io.balsa.server.vitals.VitalsMonitor;
 import io.balsa.storage.Store;
+import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -120,6 +121,7 @@ public final class Server implements AutoCloseable {
 
     private final RaftThread raftThread;
     private final VitalsMonitor vitals;
+    private final OperatorToken operatorToken;
     private final ClientServices shared;
     private final Api api;
     private final HttpServer http;
@@ -173,6 +175,7 @@ public final class Server implements AutoCloseable {
                 MESSAGE_BATCHES_MAX,
                 this::halt);
         vitals = vitalsMonitor();
+        operatorToken = operatorToken();
         HttpConfig httpConfig = httpConfig();
         Node node = new SpaceGuard(guarded(raftThread), spaceMonitor, telemetry);
         ForwardingNode forwarding = openForwarding(node);
@@ -333,6 +336,7 @@ public final class Server implements AutoCloseable {
                         store.directory().id(),
                         config.access().authEnabled(),
                         exposure.isRaftOpen(),
+                        operatorToken::isRaftKey,
                         tls::expiry,
                         listeners.raftAddress().toString(),
                         config.location(),
@@ -457,17 +461,22 @@ public final class Server implements AutoCloseable {
         return new HttpConfig(listeners.http().host(), listeners.http().port(), limits);
     }
 
-    private void manageTokens() throws IOException {
-        OperatorToken token = new OperatorToken(
+    private OperatorToken operatorToken() throws IOException {
+        TlsConfig raft = config.tls().raft();
+        return new OperatorToken(
                 raftThread,
                 task -> vertx.executeBlocking(Executors.callable(task)),
                 this::audit,
                 config.access(),
-                config.dataDirectory());
-        vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.poll());
+                config.dataDirectory(),
+                raft != null && raft.isFromToken());
+    }
+
+    private void manageTokens() {
+        vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> operatorToken.poll());
         if (config.access().operatorToken() != null) {
             vertx.setPeriodic(
-                    OperatorToken.RELOAD_MILLIS, timer -> vertx.executeBlocking(Executors.callable(token::reload)));
+                    OperatorToken.RELOAD_MILLIS, timer -> vertx.executeBlocking(Executors.callable(operatorToken::reload)));
         }
         TokenExpiry expiry = new TokenExpiry(raftThread, this::audit);
         long startNanos = System.nanoTime();

@@ -137,6 +137,7 @@ public class HttpBenchmark {
                                 "",
                                 false,
                                 false,
+                                _ -> false,
                                 () -> null,
                                 null,
                                 Location.UNKNOWN,

@@ -54,11 +54,12 @@ public final class OperatorToken {
     private final @Nullable Path file;
     private final Path dataDirectory;
     private final boolean required;
+    private final boolean derivesRaftKey;
 
     /** The token that this server has generated, kept until authentication is on. */
     private @Nullable GeneratedToken generated;
 
-    private Credential fromFile = Credential.ANONYMOUS;
+    private volatile Credential fromFile = Credential.ANONYMOUS;
 
     /**
      * A token from the token file that must be ignored, because it was revoked or belongs to another user. The
@@ -76,10 +77,11 @@ public final class OperatorToken {
      *
      * @param worker runs tasks that block
      * @param dataDirectory where a generated token is saved
+     * @param derivesRaftKey whether the file also gives the Raft port its key
      * @throws IOException if the file is unusable
      */
     public OperatorToken(
-            Node node, Executor worker, Consumer<AuditEntry> audit, ServerConfig.Access access, Path dataDirectory)
+            Node node, Executor worker, Consumer<AuditEntry> audit, ServerConfig.Access access, Path dataDirectory, boolean derivesRaftKey)
             throws IOException {
         this.node = node;
         this.worker = worker;
@@ -87,6 +89,7 @@ public final class OperatorToken {
         this.audit = audit;
         this.file = access.operatorToken();
         this.required = access.authEnabled();
+        this.derivesRaftKey = derivesRaftKey;
         if (file != null) {
             fromFile = Tokens.credential(TokenFile.read(file));
         }
@@ -104,6 +107,11 @@ public final class OperatorToken {
         } catch (IOException unreadable) {
             warn("cannot reload --operator-token: " + unreadable.getMessage());
         }
+    }
+
+    /** Returns whether the Raft port's key is derived from the token with this ID. Does not block. */
+    public boolean isRaftKey(long tokenId) {
+        return derivesRaftKey && fromFile.id() == tokenId;
     }
 
     /** Enables authentication, installs the file's token or revokes a replaced one, if this server is the leader. */
@@ -283,7 +291,8 @@ public final class OperatorToken {
                 }
                 case REVOKED -> {
                     unusable = token;
-                    warn("--operator-token is ignored: token " + Tokens.id(token)
+                    String effect = derivesRaftKey ? "still admits servers to the Raft port, but no client" : "is ignored";
+                    warn("--operator-token " + effect + ": token " + Tokens.id(token)
                             + " was revoked, and any token that replaced it stays valid. Write a new token to " + file
                             + " on all servers");
                 }

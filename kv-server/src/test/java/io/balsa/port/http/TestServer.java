@@ -132,6 +132,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                         "d1",
                         false,
                         false,
+                        _ -> false,
                         () -> null,
                         null,
                         Location.UNKNOWN,

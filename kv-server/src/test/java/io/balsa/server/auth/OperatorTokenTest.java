@@ -54,7 +54,7 @@ class OperatorTokenTest {
     }
 
     private OperatorToken token(@Nullable Path file, boolean limited) throws IOException {
-        return new OperatorToken(node, Runnable::run, entry -> {}, access(file, limited), directory);
+        return new OperatorToken(node, Runnable::run, entry -> {}, access(file, limited), directory, false);
     }
 
     private static ServerConfig.Access access(@Nullable Path file, boolean limited) {
@@ -118,7 +118,7 @@ class OperatorTokenTest {
     void serverThatLosesTheRaceToCreateTheTokenDeletesItsOwn() throws Exception {
         node.becomeLeader();
         Queue<Runnable> slowDisk = new ArrayDeque<>();
-        OperatorToken late = new OperatorToken(node, slowDisk::add, entry -> {}, access(null, true), directory);
+        OperatorToken late = new OperatorToken(node, slowDisk::add, entry -> {}, access(null, true), directory, false);
         late.poll();
         token(file(GIVEN, StandardCharsets.UTF_8), true).poll();
         slowDisk.remove().run();

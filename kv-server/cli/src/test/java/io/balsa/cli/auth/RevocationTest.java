@@ -27,9 +27,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,15 +83,29 @@ final class RevocationTest {
                 Files.writeString(directory.resolve("token"), token), PosixFilePermissions.fromString("rw-------"));
     }
 
-    private void restart(boolean auth) throws Exception {
+    private void restart(boolean auth, String... options) throws Exception {
         server.stop();
         logged.clear();
         if (auth) {
-            server.start(LocalNode.SOLE_VOTER, "--auth", "--operator-token", directory + "/token");
+            server.start(Stream.concat(
+                            Stream.of(LocalNode.SOLE_VOTER, "--auth", "--operator-token", directory + "/token"),
+                            Stream.of(options))
+                    .toArray(String[]::new));
         } else {
             server.start(LocalNode.SOLE_VOTER);
         }
         eventually().ignoreExceptions().until(() -> status("nobody", "GET /v1/kv/a", "") < 500);
+    }
+
+    /** Returns the options with which the Raft port does not use the token. */
+    private String[] raftCertificates() {
+        String[] cert = {"cert", "--dir=" + directory, "n1=127.0.0.1"};
+        assertThat(LocalNode.run(Balsa.commandLine(Map.of(), cert), cert).exit()).isZero();
+        return new String[] {
+            "--raft-tls-cert=" + directory.resolve("n1.pem"),
+            "--raft-tls-key=" + directory.resolve("n1-key.pem"),
+            "--raft-tls-ca=" + directory.resolve("ca.pem")
+        };
     }
 
     private static ConditionFactory eventually() {
@@ -153,15 +169,31 @@ final class RevocationTest {
     }
 
     @Test
+    void tokenThatIsTheKeyOfTheRaftPortCannotBeDeleted() throws Exception {
+        restart(true);
+        String delete = "DELETE /v1/tokens/" + Tokens.id(Tokens.credential(OPERATOR));
+        assertThat(status("nobody", delete, "")).isEqualTo(401);
+        JsonNode problem = json(request(OPERATOR, delete, ""));
+        assertThat(problem.path("status").asInt()).isEqualTo(400);
+        assertThat(problem.path("detail").asString()).contains("Raft port", "--operator-token");
+        assertThat(status(OPERATOR, "GET /v1/users", "")).isEqualTo(200);
+    }
+
+    @Test
     @Tag("extended")
     void deletedOperatorTokenStaysRevokedAfterARestartAndANewTokenFileIsLoaded() throws Exception {
-        restart(true);
+        String[] certificates = raftCertificates();
+        restart(true, certificates);
         String id = Tokens.id(Tokens.credential(OPERATOR));
         assertThat(balsa("token list")).containsPattern(id + " +operator +--operator-token +20\\S+Z +never");
         balsa("token delete " + id);
         awaitLogged(id + " was revoked");
+        restart(true, certificates);
+        awaitLogged(id + " was revoked");
+        assertThat(logged).noneMatch(line -> line.contains("still admits"));
         restart(true);
         awaitLogged(id + " was revoked");
+        assertThat(logged).anyMatch(line -> line.contains("still admits servers to the Raft port"));
         assertThat(status(OPERATOR, "GET /v1/users", "")).isEqualTo(401);
 
         String next = Tokens.generate();

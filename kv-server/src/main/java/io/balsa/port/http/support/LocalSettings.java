@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasAuthSetting whether it was started with {@code --auth}
  * @param isRaftOpen whether other hosts can use its Raft port without a credential
+ * @param isRaftKey returns whether it derives that port's key from the token with an ID
  * @param certificateExpiry when the first of its TLS certificates expires; null without TLS
  * @param raftAddress the address that it advertises to other servers, or null if it is unknown
  * @param shared the settings that must be equal on all members, by option name
@@ -23,6 +25,7 @@ public record LocalSettings(
         String directoryId,
         boolean hasAuthSetting,
         boolean isRaftOpen,
+        LongPredicate isRaftKey,
         Supplier<@Nullable Instant> certificateExpiry,
         @Nullable String raftAddress,
         Location location,
