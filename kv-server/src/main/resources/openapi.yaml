@@ -4631,6 +4631,7 @@ components:
         status: {$ref: '#/components/schemas/Status'}
         roomBytes: {description: The disk space available to the server., type: integer, format: int64, minimum: 0}
         quotaFreeBytes: {description: The unused part of the server's storage quota., type: integer, format: int64, minimum: 0}
+        operatorTokenCreatedMillis: {description: "When the cluster adopted the token in this server's `--operator-token`, in milliseconds since 1970.", type: integer, format: int64, minimum: 0}
         followers:
           description: The replication status of each follower. Empty unless this server is the leader.
           type: array

@@ -337,6 +337,7 @@ public final class Server implements AutoCloseable {
                         config.access().authEnabled(),
                         exposure.isRaftOpen(),
                         operatorToken::isRaftKey,
+                        operatorToken::createdMillis,
                         tls::expiry,
                         listeners.raftAddress().toString(),
                         config.location(),
@@ -469,7 +470,8 @@ public final class Server implements AutoCloseable {
                 this::audit,
                 config.access(),
                 config.dataDirectory(),
-                raft != null && raft.isFromToken());
+                raft != null && raft.isFromToken(),
+                vitals.reports()::anyHasOperatorToken);
     }
 
     private void manageTokens() {

@@ -138,6 +138,7 @@ public class HttpBenchmark {
                                 false,
                                 false,
                                 _ -> false,
+                                () -> -1,
                                 () -> null,
                                 null,
                                 Location.UNKNOWN,

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -173,6 +174,27 @@ final class RaftPortTest {
             give(third, next);
             third.awaitReady();
             load.awaitProgress();
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void previousTokenWorksUntilTheLastServerHasTheNewOne() throws Exception {
+        startCluster();
+        String next = Tokens.generate();
+        LocalNode last = nodes.getLast();
+        balsa("leader", "transfer", "n1");
+        for (LocalNode node : nodes.subList(0, 2)) {
+            give(node, next);
+        }
+        await().atMost(LocalNode.WAIT_MAX).until(() -> accepts(last, next));
+        try (BalsaClient client = last.client().tokenFile(tokenFile(last)).build()) {
+            await().during(Duration.ofSeconds(2))
+                    .atMost(LocalNode.WAIT_MAX)
+                    .until(() -> client.put("from", "the old file").modRevision() > 0);
+            give(last, next);
+            await().atMost(LocalNode.WAIT_MAX).until(() -> !accepts(last, token));
+            assertThat(client.get("from")).isPresent();
         }
     }
 

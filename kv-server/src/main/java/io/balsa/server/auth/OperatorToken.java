@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,9 @@ public final class OperatorToken {
     /** Logs a warning if the leader has not enabled authentication after this many intervals (10 s). */
     private static final int WARN_AFTER_INTERVALS = 50;
 
+    /** The longest wait for a member to get the new token (5 min). Kubernetes updates a mounted Secret within two minutes. */
+    private static final int REPLACE_INTERVALS_MAX = 1_500;
+
     private static final int TIMEOUT_MILLIS = 5_000;
 
     private static final String FILE_LABEL = "--operator-token";
@@ -55,6 +59,7 @@ public final class OperatorToken {
     private final Path dataDirectory;
     private final boolean required;
     private final boolean derivesRaftKey;
+    private final LongPredicate isInMembersFile;
 
     /** The token that this server has generated, kept until authentication is on. */
     private @Nullable GeneratedToken generated;
@@ -70,6 +75,7 @@ public final class OperatorToken {
     private boolean inFlight;
     private boolean wasTurnedOff;
     private int pendingIntervals;
+    private long replacingIntervals;
     private String lastWarning = "";
 
     /**
@@ -78,10 +84,11 @@ public final class OperatorToken {
      * @param worker runs tasks that block
      * @param dataDirectory where a generated token is saved
      * @param derivesRaftKey whether the file also gives the Raft port its key
+     * @param isInMembersFile returns whether a reachable member reports this {@link #createdMillis}
      * @throws IOException if the file is unusable
      */
     public OperatorToken(
-            Node node, Executor worker, Consumer<AuditEntry> audit, ServerConfig.Access access, Path dataDirectory, boolean derivesRaftKey)
+            Node node, Executor worker, Consumer<AuditEntry> audit, ServerConfig.Access access, Path dataDirectory, boolean derivesRaftKey, LongPredicate isInMembersFile)
             throws IOException {
         this.node = node;
         this.worker = worker;
@@ -90,6 +97,7 @@ public final class OperatorToken {
         this.file = access.operatorToken();
         this.required = access.authEnabled();
         this.derivesRaftKey = derivesRaftKey;
+        this.isInMembersFile = isInMembersFile;
         if (file != null) {
             fromFile = Tokens.credential(TokenFile.read(file));
         }
@@ -114,13 +122,20 @@ public final class OperatorToken {
         return derivesRaftKey && fromFile.id() == tokenId;
     }
 
+    /** Returns the creation time of the file's token, which identifies it to other servers, or -1. Does not block. */
+    public long createdMillis() {
+        Access.Token own = node.access().tokens().get(fromFile);
+        return own == null ? -1 : own.details().createdMillis();
+    }
+
     /** Enables authentication, installs the file's token or revokes a replaced one, if this server is the leader. */
     public synchronized void poll() {
         Access access = node.access();
         report(access);
+        replacingIntervals = replacedTokens(access).findAny().isPresent() ? replacingIntervals + 1 : 0;
         if (!inFlight
                 && node.status().isLeader()
-                && (isPending(access) || lacksFileToken(access) || replacedToken(access) != null)) {
+                && (isPending(access) || lacksFileToken(access) || tokenToRevoke(access) != null)) {
             inFlight = true;
             // After a restart the local state may not yet show that authentication was turned off.
             node.read(new Query.AccessSnapshot(), Consistency.LINEARIZABLE, TIMEOUT_MILLIS, this::decide);
@@ -157,20 +172,27 @@ public final class OperatorToken {
     }
 
     /**
-     * Returns a token that the file's token has replaced, or null if there is none. A newer token does not count, because
-     * this server's file may be the outdated one.
+     * Returns a replaced token that is due for revocation, or null. One that is still in a member's file stays for a while,
+     * because an embedded node's client would otherwise lose its locks and watches.
      */
-    private @Nullable Credential replacedToken(Access access) {
-        Access.Token own = access.tokens().get(fromFile);
-        if (own == null || !own.user().equals(Role.OPERATOR)) {
-            return null;
-        }
-        return tokensOfOptions(access)
-                .filter(other -> other.getValue().details().createdMillis()
-                        < own.details().createdMillis())
+    private @Nullable Credential tokenToRevoke(Access access) {
+        return replacedTokens(access)
+                .filter(old -> replacingIntervals > REPLACE_INTERVALS_MAX
+                        || !isInMembersFile.test(old.getValue().details().createdMillis()))
                 .map(Map.Entry::getKey)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Returns the tokens that the file's token has replaced. A newer one does not count, because this file may be outdated. */
+    private Stream<Map.Entry<Credential, Access.Token>> replacedTokens(Access access) {
+        Access.Token own = access.tokens().get(fromFile);
+        if (own == null || !own.user().equals(Role.OPERATOR)) {
+            return Stream.empty();
+        }
+        return tokensOfOptions(access)
+                .filter(other -> other.getValue().details().createdMillis()
+                        < own.details().createdMillis());
     }
 
     /** Returns the operator's tokens that a server has installed, as opposed to those that a user has created. */
@@ -225,7 +247,7 @@ public final class OperatorToken {
         Access access = ((QueryResult.AccessSnapshot) served.result()).access();
         TokenDetails details = new TokenDetails(
                 hasFileToken() ? FILE_LABEL : GENERATED_LABEL, creationMillis(access), TokenDetails.NEVER);
-        Credential replaced = replacedToken(access);
+        Credential replaced = tokenToRevoke(access);
         if (isPending(access)) {
             if (hasFileToken()) {
                 enable(fromFile, details);

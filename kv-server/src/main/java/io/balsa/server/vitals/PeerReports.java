@@ -76,6 +76,12 @@ public final class PeerReports {
                 .anyMatch(status -> status.has("leader") || status.number("lastApplied", 0) > appliedIndex);
     }
 
+    /** Returns whether another server's token file has the token that was created at this time. */
+    public boolean anyHasOperatorToken(long createdMillis) {
+        return latest.keySet().stream()
+                .anyMatch(peer -> recent(peer).number("operatorTokenCreatedMillis", -1) == createdMillis);
+    }
+
     /** Returns the members that have reported, however long ago. */
     List<NodeId> known() {
         return List.copyOf(latest.keySet());

@@ -133,6 +133,7 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                         false,
                         false,
                         _ -> false,
+                        () -> -1,
                         () -> null,
                         null,
                         Location.UNKNOWN,

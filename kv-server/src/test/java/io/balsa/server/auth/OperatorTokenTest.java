@@ -46,6 +46,7 @@ class OperatorTokenTest {
     private Path directory;
 
     private final MachineNode node = new MachineNode(currentMachine(), Runnable::run);
+    private final List<Long> inMembersFiles = new ArrayList<>();
 
     private static KvStateMachine currentMachine() {
         KvStateMachine machine = Reference.machine();
@@ -54,7 +55,7 @@ class OperatorTokenTest {
     }
 
     private OperatorToken token(@Nullable Path file, boolean limited) throws IOException {
-        return new OperatorToken(node, Runnable::run, entry -> {}, access(file, limited), directory, false);
+        return new OperatorToken(node, Runnable::run, entry -> {}, access(file, limited), directory, false, inMembersFiles::contains);
     }
 
     private static ServerConfig.Access access(@Nullable Path file, boolean limited) {
@@ -118,7 +119,7 @@ class OperatorTokenTest {
     void serverThatLosesTheRaceToCreateTheTokenDeletesItsOwn() throws Exception {
         node.becomeLeader();
         Queue<Runnable> slowDisk = new ArrayDeque<>();
-        OperatorToken late = new OperatorToken(node, slowDisk::add, entry -> {}, access(null, true), directory, false);
+        OperatorToken late = new OperatorToken(node, slowDisk::add, entry -> {}, access(null, true), directory, false, inMembersFiles::contains);
         late.poll();
         token(file(GIVEN, StandardCharsets.UTF_8), true).poll();
         slowDisk.remove().run();
@@ -153,6 +154,21 @@ class OperatorTokenTest {
         settle(token);
         settle(outdated);
         assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(NEXT), Tokens.credential("personal"));
+    }
+
+    @Test
+    void tokenThatStaysInAMembersFileIsRevokedAfterALimitedWait() throws Exception {
+        node.becomeLeader();
+        OperatorToken member = token(file(GIVEN, StandardCharsets.UTF_8), true);
+        settle(member);
+        inMembersFiles.add(member.createdMillis());
+        OperatorToken leader = token(file(NEXT, StandardCharsets.UTF_8), true);
+        for (int i = 0; i < 5 * 60_000 / OperatorToken.INTERVAL_MILLIS; i++) {
+            leader.poll();
+        }
+        assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(GIVEN), Tokens.credential(NEXT));
+        settle(leader);
+        assertThat(node.access().tokens()).containsOnlyKeys(Tokens.credential(NEXT));
     }
 
     @Test

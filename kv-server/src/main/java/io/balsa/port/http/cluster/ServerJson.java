@@ -135,6 +135,10 @@ public final class ServerJson {
         json.field(
                 "quotaFreeBytes",
                 Math.max(0, store.quotaBytes() - store.sizes().get().quotaUsedBytes()));
+        long tokenCreatedMillis = local.tokenCreatedMillis().getAsLong();
+        if (tokenCreatedMillis >= 0) {
+            json.field("operatorTokenCreatedMillis", tokenCreatedMillis);
+        }
         json.beginArray("followers");
         for (NodeStatus.Member member : status.members()) {
             if (status.isLeader() && !member.id().equals(status.id())) {
