@@ -57,7 +57,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
     private String explain(X509Certificate remote, CertificateException rejected) {
         if (config.isFromToken() && RaftKey.names(remote)) {
             return "the peer has another operator token than " + config.key()
-                    + "; give all servers the same --operator-token";
+                    + "; give all servers the same --operator-token; to change it with restarts, first restart all"
+                    + " servers with --tls-optional and the old token";
         }
         if (config.isFromToken() || RaftKey.names(remote)) {
             return "only one of the two servers has certificates, and the other derives its key from --operator-token;"

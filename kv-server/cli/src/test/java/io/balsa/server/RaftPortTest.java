@@ -219,6 +219,27 @@ final class RaftPortTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void tokenChangesWithThreeRollingRestarts() throws Exception {
+        startCluster();
+        String application =
+                balsa("token", "new", "operator").strip().lines().findFirst().orElseThrow();
+        String next = Tokens.generate();
+        try (Load load = new Load(nodes.getFirst().client().token(application).build())) {
+            for (int round = 1; round <= 3; round++) {
+                for (LocalNode node : nodes) {
+                    node.stop();
+                    give(node, round == 1 ? token : next);
+                    node.start(withToken(node, peers, "--tls-optional=" + (round < 3)));
+                    node.awaitReady();
+                    load.awaitProgress();
+                }
+            }
+        }
+        await().atMost(LocalNode.WAIT_MAX).until(() -> !accepts(nodes.getFirst(), token));
+    }
+
     /** Writes continuously. Closing it throws the failure of a write, if any. */
     private static final class Load implements AutoCloseable {
         private final AtomicBoolean isRunning = new AtomicBoolean(true);
