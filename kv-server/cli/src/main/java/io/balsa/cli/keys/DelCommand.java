@@ -70,7 +70,7 @@ public final class DelCommand extends ClusterCommand {
 
     @Option(
             names = "--exactly-once",
-            description = "Retry safely even without write sessions, by sending a random Idempotency-Key.")
+            description = "Retries are safe by default. This option adds a random Idempotency-Key if no write session can be started.")
     private boolean exactlyOnce;
 
     @Option(names = "--dry-run", description = "List the keys that would be deleted, without deleting them.")

@@ -15,8 +15,8 @@ final class Hooks {
             names = "--check",
             paramLabel = "CMD",
             description = "Shell command that must succeed before a switch. A temporary copy of the new files is in"
-                    + " $BALSA_DIR. Its failure is ignored only if an installed file names DIR by its absolute path, the last"
-                    + " reload has failed, and the installed files fail the check too.")
+                    + " $BALSA_DIR. Include files by relative paths, or the check reads the installed ones. If those"
+                    + " then fail both the check and the reload, the next change is installed despite the check.")
     private @Nullable String check;
 
     @Option(
