@@ -478,7 +478,8 @@ public final class Server implements AutoCloseable {
         vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> operatorToken.poll());
         if (config.access().operatorToken() != null) {
             vertx.setPeriodic(
-                    OperatorToken.RELOAD_MILLIS, timer -> vertx.executeBlocking(Executors.callable(operatorToken::reload)));
+                    OperatorToken.RELOAD_MILLIS,
+                    timer -> vertx.executeBlocking(Executors.callable(operatorToken::reload)));
         }
         TokenExpiry expiry = new TokenExpiry(raftThread, this::audit);
         long startNanos = System.nanoTime();

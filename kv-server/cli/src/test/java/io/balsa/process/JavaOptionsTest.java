@@ -115,7 +115,8 @@ final class JavaOptionsTest {
     void commandGetsTheMemoryLimitsOfAContainerUnlessTheyAreTooSmall() throws Exception {
         String limits = "-XX:MaxRAMPercentage=75.0 -XX:MaxDirectMemorySize=1g";
         Run run = bash(
-                Map.of("JAVA_TOOL_OPTIONS", limits + " -XX:MaxDirectMemorySize=10M"), "bash bin/balsa get java.version");
+                Map.of("JAVA_TOOL_OPTIONS", limits + " -XX:MaxDirectMemorySize=10M"),
+                "bash bin/balsa get java.version");
         assertThat(run.err()).contains(limits).doesNotContain("10M");
     }
 

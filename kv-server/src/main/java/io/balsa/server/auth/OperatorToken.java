@@ -88,7 +88,13 @@ public final class OperatorToken {
      * @throws IOException if the file is unusable
      */
     public OperatorToken(
-            Node node, Executor worker, Consumer<AuditEntry> audit, ServerConfig.Access access, Path dataDirectory, boolean derivesRaftKey, LongPredicate isInMembersFile)
+            Node node,
+            Executor worker,
+            Consumer<AuditEntry> audit,
+            ServerConfig.Access access,
+            Path dataDirectory,
+            boolean derivesRaftKey,
+            LongPredicate isInMembersFile)
             throws IOException {
         this.node = node;
         this.worker = worker;
@@ -313,7 +319,8 @@ public final class OperatorToken {
                 }
                 case REVOKED -> {
                     unusable = token;
-                    String effect = derivesRaftKey ? "still admits servers to the Raft port, but no client" : "is ignored";
+                    String effect =
+                            derivesRaftKey ? "still admits servers to the Raft port, but no client" : "is ignored";
                     warn("--operator-token " + effect + ": token " + Tokens.id(token)
                             + " was revoked, and any token that replaced it stays valid. Write a new token to " + file
                             + " on all servers");

@@ -55,7 +55,8 @@ class OperatorTokenTest {
     }
 
     private OperatorToken token(@Nullable Path file, boolean limited) throws IOException {
-        return new OperatorToken(node, Runnable::run, entry -> {}, access(file, limited), directory, false, inMembersFiles::contains);
+        return new OperatorToken(
+                node, Runnable::run, entry -> {}, access(file, limited), directory, false, inMembersFiles::contains);
     }
 
     private static ServerConfig.Access access(@Nullable Path file, boolean limited) {
@@ -119,7 +120,8 @@ class OperatorTokenTest {
     void serverThatLosesTheRaceToCreateTheTokenDeletesItsOwn() throws Exception {
         node.becomeLeader();
         Queue<Runnable> slowDisk = new ArrayDeque<>();
-        OperatorToken late = new OperatorToken(node, slowDisk::add, entry -> {}, access(null, true), directory, false, inMembersFiles::contains);
+        OperatorToken late = new OperatorToken(
+                node, slowDisk::add, entry -> {}, access(null, true), directory, false, inMembersFiles::contains);
         late.poll();
         token(file(GIVEN, StandardCharsets.UTF_8), true).poll();
         slowDisk.remove().run();

@@ -120,7 +120,9 @@ public final class RollbackCommand extends ClientCommand {
             if (!prepare(client, keys.compare(client, current, target), target.revision(), markers != null, plan)) {
                 return ExitCodes.NOT_APPLIED;
             }
-            if (split.holdsFiles() && plan.writes() == 0 && !Objects.requireNonNull(markers).exist()) {
+            if (split.holdsFiles()
+                    && plan.writes() == 0
+                    && !Objects.requireNonNull(markers).exist()) {
                 requireNoExcludedChange(client, current, target);
             }
             if (review.isConfirmedInAdvance()) {

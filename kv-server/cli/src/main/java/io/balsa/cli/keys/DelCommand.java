@@ -70,7 +70,8 @@ public final class DelCommand extends ClusterCommand {
 
     @Option(
             names = "--exactly-once",
-            description = "Retries are safe by default. This option adds a random Idempotency-Key if no write session can be started.")
+            description =
+                    "Retries are safe by default. This option adds a random Idempotency-Key if no write session can be started.")
     private boolean exactlyOnce;
 
     @Option(names = "--dry-run", description = "List the keys that would be deleted, without deleting them.")

@@ -70,7 +70,8 @@ public final class PutCommand extends ClusterCommand {
 
     @Option(
             names = "--exactly-once",
-            description = "Retries are safe by default. This option adds a random Idempotency-Key if no write session can be started.")
+            description =
+                    "Retries are safe by default. This option adds a random Idempotency-Key if no write session can be started.")
     private boolean exactlyOnce;
 
     static final class Condition {

@@ -118,7 +118,8 @@ public final class DrainCommand extends ClientCommand {
                 // Two concurrent commands must not drain the last two workers.
                 guard = Txn.when(Txn.present(keys.member(other)), Txn.absent(keys.drained(other)));
             }
-            if (client.commit(guard.then(Txn.put(keys.drained(name), "")), fenced).succeeded()) {
+            if (client.commit(guard.then(Txn.put(keys.drained(name), "")), fenced)
+                    .succeeded()) {
                 return ExitCodes.OK;
             }
         }

@@ -33,7 +33,8 @@ public final class UndrainCommand extends ClientCommand {
 
     @Override
     protected int call(BalsaClient client) throws IOException {
-        if (!client.delete(new GroupKeys(groupName).drained(name), fence.options().toArray(CallOption[]::new))) {
+        if (!client.delete(
+                new GroupKeys(groupName).drained(name), fence.options().toArray(CallOption[]::new))) {
             report("no such drained worker in the group " + groupName + ": " + name);
             return ExitCodes.NOT_FOUND;
         }

@@ -100,7 +100,8 @@ final class RevocationTest {
     /** Returns the options with which the Raft port does not use the token. */
     private String[] raftCertificates() {
         String[] cert = {"cert", "--dir=" + directory, "n1=127.0.0.1"};
-        assertThat(LocalNode.run(Balsa.commandLine(Map.of(), cert), cert).exit()).isZero();
+        assertThat(LocalNode.run(Balsa.commandLine(Map.of(), cert), cert).exit())
+                .isZero();
         return new String[] {
             "--raft-tls-cert=" + directory.resolve("n1.pem"),
             "--raft-tls-key=" + directory.resolve("n1-key.pem"),

@@ -128,7 +128,8 @@ final class TermEvents {
      */
     private boolean publishLost() {
         try {
-            EventDelivery.publish(events, new LeadershipLostEvent(held.name(), held.fence(), awaitReason()), lostFailures);
+            EventDelivery.publish(
+                    events, new LeadershipLostEvent(held.name(), held.fence(), awaitReason()), lostFailures);
         } catch (OutOfMemoryError full) {
             return false;
         } catch (Throwable failure) {
