@@ -1751,6 +1751,7 @@ paths:
       operationId: deleteToken
       tags: [access]
       summary: Revoke a token
+      description: The token from which the server derives the key of its Raft port gets 400. Replace it in the file of `--operator-token` instead.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'
@@ -4630,6 +4631,7 @@ components:
         status: {$ref: '#/components/schemas/Status'}
         roomBytes: {description: The disk space available to the server., type: integer, format: int64, minimum: 0}
         quotaFreeBytes: {description: The unused part of the server's storage quota., type: integer, format: int64, minimum: 0}
+        operatorTokenCreatedMillis: {description: "When the cluster adopted the token in this server's `--operator-token`, in milliseconds since 1970.", type: integer, format: int64, minimum: 0}
         followers:
           description: The replication status of each follower. Empty unless this server is the leader.
           type: array
@@ -4760,6 +4762,7 @@ components:
             with `balsa access off`.
           type: string
           enum: ['on', 'off', turned_off]
+        raftPortOpen: {description: Present if other machines can use this server's Raft port without a credential., type: boolean}
         certificateExpiresAt: {description: The earliest expiry time of this server's TLS certificates., type: [string, 'null'], format: date-time}
         raftAddress: {description: The address at which other servers reach this server., type: [string, 'null']}
         nodeName: {description: "The value of `--node-name`, or empty.", type: string}

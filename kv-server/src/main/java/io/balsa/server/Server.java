@@ -57,6 +57,7 @@ import io.balsa.server.vitals.PeerReports;
 import io.balsa.server.vitals.StallAlarm;
 import io.balsa.server.vitals.VitalsMonitor;
 import io.balsa.storage.Store;
+import io.balsa.tls.TlsConfig;
 import io.balsa.tls.TlsPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -120,6 +121,7 @@ public final class Server implements AutoCloseable {
 
     private final RaftThread raftThread;
     private final VitalsMonitor vitals;
+    private final OperatorToken operatorToken;
     private final ClientServices shared;
     private final Api api;
     private final HttpServer http;
@@ -173,12 +175,13 @@ public final class Server implements AutoCloseable {
                 MESSAGE_BATCHES_MAX,
                 this::halt);
         vitals = vitalsMonitor();
+        operatorToken = operatorToken();
         HttpConfig httpConfig = httpConfig();
         Node node = new SpaceGuard(guarded(raftThread), spaceMonitor, telemetry);
         ForwardingNode forwarding = openForwarding(node);
         ExposureCheck exposure = new ExposureCheck(config);
         shared = clientServices(node, forwarding, httpConfig.limits(), exposure);
-        api = api(forwarding, recordHolders(core, loop));
+        api = api(forwarding, recordHolders(core, loop), exposure);
         audit = closeStack.closeLater(
                 new AuditLog(config.auditLog(), config.id().toString(), config.dataDirectory()));
         http = httpServer(httpConfig);
@@ -326,12 +329,15 @@ public final class Server implements AutoCloseable {
         return server;
     }
 
-    private Api api(ForwardingNode forwarding, LockHistory lockHistory) {
+    private Api api(ForwardingNode forwarding, LockHistory lockHistory, ExposureCheck exposure) {
         return new Api(
                 shared.cluster(),
                 new LocalSettings(
                         store.directory().id(),
                         config.access().authEnabled(),
+                        exposure.isRaftOpen(),
+                        operatorToken::isRaftKey,
+                        operatorToken::createdMillis,
                         tls::expiry,
                         listeners.raftAddress().toString(),
                         config.location(),
@@ -456,17 +462,24 @@ public final class Server implements AutoCloseable {
         return new HttpConfig(listeners.http().host(), listeners.http().port(), limits);
     }
 
-    private void manageTokens() throws IOException {
-        OperatorToken token = new OperatorToken(
+    private OperatorToken operatorToken() throws IOException {
+        TlsConfig raft = config.tls().raft();
+        return new OperatorToken(
                 raftThread,
                 task -> vertx.executeBlocking(Executors.callable(task)),
                 this::audit,
                 config.access(),
-                config.dataDirectory());
-        vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> token.poll());
+                config.dataDirectory(),
+                raft != null && raft.isFromToken(),
+                vitals.reports()::anyHasOperatorToken);
+    }
+
+    private void manageTokens() {
+        vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> operatorToken.poll());
         if (config.access().operatorToken() != null) {
             vertx.setPeriodic(
-                    OperatorToken.RELOAD_MILLIS, timer -> vertx.executeBlocking(Executors.callable(token::reload)));
+                    OperatorToken.RELOAD_MILLIS,
+                    timer -> vertx.executeBlocking(Executors.callable(operatorToken::reload)));
         }
         TokenExpiry expiry = new TokenExpiry(raftThread, this::audit);
         long startNanos = System.nanoTime();

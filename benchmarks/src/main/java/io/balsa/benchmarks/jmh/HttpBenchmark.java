@@ -136,6 +136,9 @@ public class HttpBenchmark {
                         new LocalSettings(
                                 "",
                                 false,
+                                false,
+                                _ -> false,
+                                () -> -1,
                                 () -> null,
                                 null,
                                 Location.UNKNOWN,

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.balsa.cli.Balsa;
+import io.balsa.cli.launch.DoctorCommand;
 import io.balsa.client.BalsaClient;
 import io.balsa.port.admission.auth.Tokens;
 import io.balsa.testkit.Directories;
@@ -12,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +95,29 @@ final class RaftPortTest {
     }
 
     @Test
+    void openRaftPortIsReportedOnceAuthenticationIsOn() throws Exception {
+        LocalNode node = nodes.getFirst();
+        String[] open = {
+            LocalNode.peers(node), LocalNode.SOLE_VOTER, "--raft=0.0.0.0:" + node.raftPort, "--allow-unauthenticated"
+        };
+        node.start(open);
+        node.awaitReady();
+        assertThat(node.balsa("status")).doesNotContain("raft-open");
+        Path operator = directory.resolve("operator.token");
+        assertThat(node.balsa("access", "on", "--write=" + operator)).contains("act as a server", "--operator-token");
+        String[] doctor = {"--endpoints=" + node.url, "--token-file=" + operator, "--timeout=2m"};
+        assertThat(LocalNode.run(Balsa.forSingleCommand(new DoctorCommand()), doctor)
+                        .output())
+                .contains("raft-open");
+
+        node.stop();
+        give(node, token);
+        node.start(withToken(node, open));
+        node.awaitReady();
+        assertThat(node.balsa("status", "--token-file=" + operator)).doesNotContain("raft-open");
+    }
+
+    @Test
     void onlyAServerWithTheTokenTakesAStoppedMembersPlace() throws Exception {
         startCluster();
         LocalNode third = nodes.getLast();
@@ -152,6 +178,27 @@ final class RaftPortTest {
     }
 
     @Test
+    @Tag("extended")
+    void previousTokenWorksUntilTheLastServerHasTheNewOne() throws Exception {
+        startCluster();
+        String next = Tokens.generate();
+        LocalNode last = nodes.getLast();
+        balsa("leader", "transfer", "n1");
+        for (LocalNode node : nodes.subList(0, 2)) {
+            give(node, next);
+        }
+        await().atMost(LocalNode.WAIT_MAX).until(() -> accepts(last, next));
+        try (BalsaClient client = last.client().tokenFile(tokenFile(last)).build()) {
+            await().during(Duration.ofSeconds(2))
+                    .atMost(LocalNode.WAIT_MAX)
+                    .until(() -> client.put("from", "the old file").modRevision() > 0);
+            give(last, next);
+            await().atMost(LocalNode.WAIT_MAX).until(() -> !accepts(last, token));
+            assertThat(client.get("from")).isPresent();
+        }
+    }
+
+    @Test
     @Tag("slow")
     void plainClusterSwitchesToTheTokenWithTwoRollingRestarts() throws Exception {
         for (LocalNode node : nodes) {
@@ -170,6 +217,27 @@ final class RaftPortTest {
             }
             load.awaitProgress();
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void tokenChangesWithThreeRollingRestarts() throws Exception {
+        startCluster();
+        String application =
+                balsa("token", "new", "operator").strip().lines().findFirst().orElseThrow();
+        String next = Tokens.generate();
+        try (Load load = new Load(nodes.getFirst().client().token(application).build())) {
+            for (int round = 1; round <= 3; round++) {
+                for (LocalNode node : nodes) {
+                    node.stop();
+                    give(node, round == 1 ? token : next);
+                    node.start(withToken(node, peers, "--tls-optional=" + (round < 3)));
+                    node.awaitReady();
+                    load.awaitProgress();
+                }
+            }
+        }
+        await().atMost(LocalNode.WAIT_MAX).until(() -> !accepts(nodes.getFirst(), token));
     }
 
     /** Writes continuously. Closing it throws the failure of a write, if any. */

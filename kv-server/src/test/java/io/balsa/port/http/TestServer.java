@@ -131,6 +131,9 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                 new LocalSettings(
                         "d1",
                         false,
+                        false,
+                        _ -> false,
+                        () -> -1,
                         () -> null,
                         null,
                         Location.UNKNOWN,

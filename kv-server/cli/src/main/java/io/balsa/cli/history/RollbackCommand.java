@@ -21,6 +21,7 @@ import io.balsa.cli.support.StandardStreams;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.BalsaException;
 import io.balsa.client.CallOption;
+import io.balsa.client.ForbiddenException;
 import io.balsa.client.Key;
 import io.balsa.client.KeyValue;
 import io.balsa.client.RevisionView;
@@ -44,8 +45,8 @@ import picocli.CommandLine.ParentCommand;
             "Restore keys to their state at a revision, after showing the changes and asking for confirmation."
                     + " Requires 'balsa history on'.",
             "A rollback is a new write. It stops with exit code 3 rather than overwrite a concurrent change, and it"
-                    + " skips values whose lease has ended. It is atomic up to " + WritePlan.LIMITS
-                    + ". A larger one needs --files or --non-atomic.",
+                    + " skips values whose lease has ended, and newer keys that have a lease. It is atomic up to "
+                    + WritePlan.LIMITS + ". A larger one needs --files or --non-atomic.",
             "With --files, the prefix config/web means the directory config/web/. Otherwise, it also selects"
                     + " config/webhooks/, and --yes rejects a rollback that would change such a key."
         },
@@ -106,7 +107,10 @@ public final class RollbackCommand extends ClientCommand {
         RevisionView current = client.history().pin();
         Markers markers = null;
         CommandText command = commandTo(target.revision());
-        if (prefix != null && (split.holdsFiles() || new FileRollback(client, prefix, command).hasHadMarker())) {
+        if (split.holdsFiles()
+                || (prefix != null
+                        && new FileRollback(client, prefix, command).hasHadMarker()
+                        && keys.changeOutsideDirectory(client, current, target) == null)) {
             keys.selectDirectory();
             FileRollback tree = new FileRollback(client, Objects.requireNonNull(keys.prefix()), command);
             markers = tree.markers(current);
@@ -115,6 +119,11 @@ public final class RollbackCommand extends ClientCommand {
         try (WritePlan plan = new WritePlan()) {
             if (!prepare(client, keys.compare(client, current, target), target.revision(), markers != null, plan)) {
                 return ExitCodes.NOT_APPLIED;
+            }
+            if (split.holdsFiles()
+                    && plan.writes() == 0
+                    && !Objects.requireNonNull(markers).exist()) {
+                requireNoExcludedChange(client, current, target);
             }
             if (review.isConfirmedInAdvance()) {
                 requireUnambiguous(client, command);
@@ -127,6 +136,23 @@ public final class RollbackCommand extends ClientCommand {
                 writer.allowParts();
             }
             return confirmAndApply(client, writer, target.revision());
+        }
+    }
+
+    /** Throws if {@code --files} has excluded all changes, as it does for a prefix that begins the name of a file. */
+    private void requireNoExcludedChange(BalsaClient client, RevisionView current, RevisionView target)
+            throws IOException {
+        Key excluded;
+        try {
+            excluded = keys.changeOutsideDirectory(client, current, target);
+        } catch (ForbiddenException mayReadOnlyTheDirectory) {
+            return;
+        }
+        if (excluded != null) {
+            throw new IOException("--files selects only the directory '"
+                    + Values.escaped(Objects.requireNonNull(keys.prefix())) + "', which has nothing to roll back, but '"
+                    + Values.escaped(excluded.toString()) + "' has changed; nothing was rolled back; roll that key back"
+                    + " without --files, or end the prefix with a slash to ignore it");
         }
     }
 
@@ -192,7 +218,7 @@ public final class RollbackCommand extends ClientCommand {
                         + commandTo(revision).with("--files"));
             }
             KeyValue restored = next.after();
-            Optional<String> obstacle = leases.obstacle(restored == null ? 0 : restored.lease());
+            Optional<String> obstacle = restored == null ? obstacleToDeleting(next) : leases.obstacle(restored.lease());
             if (obstacle.isPresent()) {
                 printer.printSkipped(next, obstacle.get());
                 skipped++;
@@ -216,6 +242,12 @@ public final class RollbackCommand extends ClientCommand {
             review.values().explain(printer, this::report);
         }
         return true;
+    }
+
+    /** A leased key may be a permit or a lock. Its holder follows only the lease, and would not notice the deletion. */
+    private static Optional<String> obstacleToDeleting(Difference difference) {
+        long lease = Objects.requireNonNull(difference.before()).lease();
+        return lease == 0 ? Optional.empty() : Optional.of("it ends with its lease, " + lease);
     }
 
     /** Reports that the rollback needs several transactions. Returns whether the user has allowed that. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.balsa.cli.history.HistoryServer.Run;
+import io.balsa.cli.plan.Markers;
 import io.balsa.cli.support.Times;
 import io.balsa.client.BalsaClient;
 import io.balsa.client.CallOption;
@@ -11,6 +12,7 @@ import io.balsa.client.HistoryLimits;
 import io.balsa.client.KeyValue;
 import io.balsa.client.Lease;
 import io.balsa.client.ListQuery;
+import io.balsa.client.Semaphore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -255,6 +257,35 @@ final class HistoryCommandsTest {
     }
 
     @Test
+    void rollbackOfFilesFailsIfOnlyKeysOutsideTheDirectoryHaveChanged() {
+        String rollback = "rollback --files --yes --to " + put("flat/orders.yml", "good") + " --prefix ";
+        assertThat(ok(rollback + "flat/orders")).contains("nothing to roll back");
+        put("flat/orders.yml", "bad");
+        for (String prefix : List.of("flat/orders", "flat/orders.yml")) {
+            Run run = server.run(rollback + prefix);
+            assertThat(run.exit()).isEqualTo(4);
+            assertThat(run.err()).contains("'" + prefix + "/'", "'flat/orders.yml'", "without --files");
+        }
+        assertThat(ok(rollback + "flat/orders/")).contains("nothing to roll back");
+        assertThat(value("flat/orders.yml")).isEqualTo("bad");
+    }
+
+    @Test
+    void earlierLargePushDoesNotNarrowThePrefixOfARollback() {
+        put("pushed/web" + Markers.SUFFIX, "pushed/web/");
+        client.delete("pushed/web" + Markers.SUFFIX);
+        String rollback = "rollback --prefix pushed/web --yes --to " + put("pushed/web", "good");
+        put("pushed/web", "bad");
+        ok(rollback);
+        assertThat(value("pushed/web")).isEqualTo("good");
+
+        put("pushed/web.yml", "new");
+        Run run = server.run(rollback);
+        assertThat(run.exit()).isEqualTo(4);
+        assertThat(run.err()).contains("ambiguous", "'pushed/web.yml'");
+    }
+
+    @Test
     void rollbackChangesKeysBesideTheDirectoryOnlyAfterAQuestionThatNamesOne() {
         put("near/webhooks/secret", "leaked");
         put("near/web", "good");
@@ -374,6 +405,19 @@ final class HistoryCommandsTest {
             Run late = server.answer(rollback, () -> client.endLease(alive.id()), "y\n");
             assertThat(late.exit()).isEqualTo(3);
             assertThat(state("lease/")).isEmpty();
+        }
+    }
+
+    @Test
+    void rollbackKeepsTheNewKeysOfLiveLeases() {
+        String rollback = "rollback --prefix semaphores/ --yes --to " + put("semaphores/plain", "good");
+        put("semaphores/plain", "bad");
+        Semaphore semaphore = client.semaphore("db", 1).ttl(LONG);
+        try (var _ = semaphore.tryAcquire().orElseThrow()) {
+            String output = ok(rollback);
+            assertThat(semaphore.tryAcquire()).isEmpty();
+            assertThat(output).contains("skip semaphores/db/", "it ends with its lease", "rolled back 1 key");
+            assertThat(value("semaphores/plain")).isEqualTo("good");
         }
     }
 
