@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.FakeServer.Response;
 import io.balsa.client.ScriptedCalls.Sent;
 import io.balsa.client.internal.net.Endpoint;
-import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.RetryPacer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,76 +192,6 @@ final class HomeServerTest {
         assertThat(client.endpoints.budget().take()).isTrue();
         client.advanceMillis(2_400);
         assertThat(client.rest()).isEmpty();
-    }
-
-    @Test
-    void aRegistrationLeavesASilentHomeWithinAQuarterOfASecond() {
-        Registration registration = new BalsaClient(client.parts).register("k", "up");
-        assertThat(client.awaitSent("/v1/leases").endpoint).isEqualTo(home);
-        client.advanceMillis(250);
-
-        Sent second = client.next("/v1/leases");
-        second.respond(RENEWED);
-
-        Sent put = client.awaitSent("/v1/kv/k");
-        assertThat(List.of(put, client.awaitSent("/v1/watch")))
-                .allMatch(sent -> sent.endpoint.equals(second.endpoint) && !sent.endpoint.equals(home));
-        put.respond(Response.written(2));
-        Await.until(registration::isConfirmed);
-    }
-
-    @Test
-    void aCandidateLeavesASilentHomeWithinAQuarterOfASecond() {
-        LeaderElection election = new BalsaClient(client.parts).lock("job").elect(_ -> new CountDownLatch(1).await());
-        Sent first = client.awaitSent("/v1/locks");
-        client.advanceMillis(250);
-
-        Sent second = client.next("/v1/locks");
-        assertThat(second.endpoint).isNotEqualTo(first.endpoint);
-        assertThat(first.reply()).isNotDone();
-        second.respond(Response.json(201, "{\"name\":\"job\",\"fence\":7,\"ttlMillis\":15000}"));
-
-        Await.until(election::isLeader);
-    }
-
-    /** Starts background work with a deadline of 4 s. */
-    private Sent grant(boolean isOneOfMany) {
-        RetryPacer.Job job = client.parts.leases().newJob();
-        job.isOneOfMany = isOneOfMany;
-        var _ = client.calls.startInternal(LeaseCalls.grant(Duration.ofSeconds(15), client.calls.defaults())
-                .pacedBy(job));
-        return client.next("/v1/leases");
-    }
-
-    @Test
-    void backgroundWorkWaitsHalfOfItsDeadlineForAHomeThatShowsLife() {
-        var _ = grant(false);
-        for (int millis = 0; millis < 1_900; millis += 100) {
-            client.endpoints.recordResponse(home);
-            client.advanceMillis(100);
-        }
-        assertThat(client.rest()).isEmpty();
-        client.advanceMillis(100);
-        assertThat(client.rest()).hasSize(1);
-    }
-
-    @Test
-    void theElectionsOfPartitionsWaitHalfOfTheirDeadline() {
-        var _ = grant(true);
-        client.advanceMillis(1_990);
-        assertThat(client.rest()).isEmpty();
-    }
-
-    @Test
-    void backgroundWorkMakesOneEarlyAttemptUntilItKnowsThatTheServersAreSlow() {
-        int requests = 0;
-        for (int i = 0; i < 20; i++) {
-            Sent grant = grant(false);
-            client.advanceMillis(1_500);
-            grant.respond(RENEWED);
-            requests += 1 + client.rest().size();
-        }
-        assertThat(requests).isEqualTo(21);
     }
 
     @ParameterizedTest

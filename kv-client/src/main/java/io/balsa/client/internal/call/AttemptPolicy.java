@@ -7,7 +7,7 @@ import java.time.Duration;
 enum AttemptPolicy {
     /** An attempt is late after half of the call's remaining time. */
     ORDINARY,
-    /** An attempt is late after half of the deadline, because the work is repeated anyway. The first may leave a silent server sooner. */
+    /** An attempt is late after half of the deadline, so there is no third. Nobody waits, and the work is repeated anyway. */
     BACKGROUND,
     /** Like {@link #ORDINARY}, but the response waits for an event, so its time says nothing about the server. */
     LONG_POLL,

@@ -506,11 +506,12 @@ public final class Invocation<T> {
         long left = endNanos - nowNanos;
         long nanosMin = Math.max(ATTEMPT_MIN_NANOS, roundTripNanos * 5 / 4);
         roundTripNanos = 0;
-        long deadlineNanos = call.options().deadline().toNanos();
-        long policyNanos = mayLeaveEarly()
-                ? 0
-                : policy.timeoutNanos(deadlineNanos, left, endpoints.responseNanos(attempt.endpoint()));
-        long nanos = Math.max(isPatient() ? Math.min(deadlineNanos / 10, OVERTAKEN_NANOS) : policyNanos, nanosMin);
+        long nanos = Math.max(
+                isPatient()
+                        ? Math.min(call.options().deadline().toNanos() / 10, OVERTAKEN_NANOS)
+                        : policy.timeoutNanos(
+                                call.options().deadline().toNanos(), left, endpoints.responseNanos(attempt.endpoint())),
+                nanosMin);
         if (fate.isRepeatable() && nanos < left) {
             cancelPhaseTimer = schedule(() -> onTimeout(attempt, nowNanos + nanos - attempt.sentAtNanos), nanos);
         } else {
@@ -575,9 +576,6 @@ public final class Invocation<T> {
         if (isAsSlowAsBefore || (isPatient() && !endpoints.hasAnsweredAfter(late.sentAtNanos + OVERTAKEN_NANOS))) {
             return false;
         }
-        if (policy == AttemptPolicy.BACKGROUND && waitedNanos < deadlineNanos / 2) {
-            return isSilent(late) && endpoints.budget().takeSpare();
-        }
         if (!isCurrent(late)
                 || policy == AttemptPolicy.LONG_POLL
                 || (endpoints.hasSeveral() && !endpoints.isUsable(server))) {
@@ -586,21 +584,6 @@ public final class Invocation<T> {
         boolean isOnlySlow =
                 !isSilent(late) && endpoints.hasSeveral() && !cluster.features().mayBeProxy(server);
         return (overdue.isEmpty() || !isOnlySlow) && endpoints.budget().take();
-    }
-
-    /**
-     * Returns whether this is the first attempt of background work, which leaves a silent server early. That would only add
-     * load in an outage or a burst. Guarded by this.
-     */
-    private boolean mayLeaveEarly() {
-        RetryPacer.Job job = call.job();
-        return policy == AttemptPolicy.BACKGROUND
-                && triedThisRound.isEmpty()
-                && overdue.isEmpty()
-                && endpoints.hasSeveral()
-                && job != null
-                && !job.isOneOfMany
-                && !job.isBackingOff();
     }
 
     /**
