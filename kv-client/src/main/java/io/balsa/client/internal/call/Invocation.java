@@ -571,7 +571,9 @@ public final class Invocation<T> {
     private synchronized boolean mayRetryLate(OpenAttempt late) {
         Endpoint server = late.endpoint();
         long waitedNanos = shared.timer.nanoTime() - late.sentAtNanos;
-        long deadlineNanos = call.options().deadline().toNanos();
+        RetryPacer.Job job = call.job();
+        // A waiter loses nothing by a late renewal, so it needs no time for a second attempt.
+        long deadlineNanos = job != null && job.mayWait ? Long.MAX_VALUE : call.options().deadline().toNanos();
         boolean isAsSlowAsBefore = waitedNanos < policy.expectedNanos(deadlineNanos, endpoints.responseNanos(server));
         if (isAsSlowAsBefore || (isPatient() && !endpoints.hasAnsweredAfter(late.sentAtNanos + OVERTAKEN_NANOS))) {
             return false;

@@ -33,6 +33,9 @@ public final class SharedWatches extends Supervisor.Task {
 
     private static final long RETRY_DENIED_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    /** The least time for a stream to return. After an outage, all clients reconnect together. */
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final Watches watches;
     private final BackgroundLog log = new BackgroundLog();
 
@@ -295,7 +298,7 @@ public final class SharedWatches extends Supervisor.Task {
             if (stream.phase == SharedStream.Phase.LIVE || watches.pacer.isBackingOff()) {
                 stream.sinceNanos = nowNanos;
             } else if (!stream.isFailing
-                    && nowNanos - stream.sinceNanos > watches.pacer.newConnectionNanos()
+                    && nowNanos - stream.sinceNanos > Math.max(hasWorked ? RECONNECT_NANOS : 0, watches.pacer.newConnectionNanos())
                     && (stream.failure != null || !hasWorked)) {
                 markFailing(stream);
             }
