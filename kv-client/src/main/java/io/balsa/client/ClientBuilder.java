@@ -225,7 +225,7 @@ public final class ClientBuilder {
 
     /**
      * Sets the timeout for opening a connection, including the TLS handshake. The default is 1 second. A slower
-     * handshake continues for up to 4 seconds in all, and the next attempt uses its connection.
+     * handshake continues for up to 4 seconds in all, and a later attempt uses its connection.
      *
      * @param perConnection the time after which the client tries another server
      * @return this builder

@@ -9,20 +9,17 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Accepts TCP connections at once, but passes each to a local server only after a delay, like a server that is busy. */
 final class DelayingRelay implements AutoCloseable {
     private final ServerSocket listening = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final AtomicInteger connections = new AtomicInteger();
 
     DelayingRelay(String serverUrl, Duration delay) throws IOException {
         int serverPort = URI.create(serverUrl).getPort();
         start(() -> {
             while (true) {
                 Socket client = listening.accept();
-                connections.incrementAndGet();
                 start(() -> relay(client, serverPort, delay));
             }
         });
@@ -44,10 +41,6 @@ final class DelayingRelay implements AutoCloseable {
 
     int port() {
         return listening.getLocalPort();
-    }
-
-    int connections() {
-        return connections.get();
     }
 
     @Override

@@ -339,19 +339,6 @@ final class TlsTest {
         }
     }
 
-    @Test
-    @Tag("extended")
-    void lateHandshakesCauseNoFurtherConnections() throws Exception {
-        try (DelayingRelay hung = new DelayingRelay(FakeServer.refusedUrl(), LONG);
-                BalsaClient client =
-                        impatient(hung).deadline(Duration.ofSeconds(3)).build()) {
-            assertThatThrownBy(() -> client.get("k")).isInstanceOf(NotAppliedException.class);
-
-            // The call and a status query can be waiting, and one more handshake can be unused.
-            assertThat(hung.connections()).isLessThanOrEqualTo(3);
-        }
-    }
-
     private static ClientBuilder impatient(DelayingRelay relay) {
         return client("https://127.0.0.1:" + relay.port()).connectTimeout(Duration.ofMillis(200));
     }

@@ -250,9 +250,7 @@ final class Connector {
             try {
                 Promise<Channel> usable = loop.newPromise();
                 InetSocketAddress remote = new InetSocketAddress(next, endpoint.port());
-                if (!lateHandshakes.awaitLate(remote, usable, connectMillisMax)) {
-                    open(remote, usable);
-                }
+                lateHandshakes.take(remote).ifPresentOrElse(usable::setSuccess, () -> open(remote, usable));
                 usable.addListener(_ -> dialled(usable, next, left));
                 return true;
             } catch (RuntimeException noSocket) {
@@ -278,7 +276,7 @@ final class Connector {
                 } else if (handshake == null) {
                     usable.setSuccess(channel);
                 } else {
-                    lateHandshakes.awaitNew(handshake, usable, connectMillisMax - handshake.ageMillis());
+                    handshake.await(usable, connectMillisMax - handshake.ageMillis(), () -> lateHandshakes.keep(handshake));
                     handshake.begin();
                 }
             });

@@ -25,7 +25,7 @@ final class TlsHandshake {
     private final Promise<Channel> usable;
     private final long startNanos = System.nanoTime();
     private final long millisMax;
-    private boolean isAwaited;
+    private boolean isUnused;
 
     /** Creates a handshake that converts its failures into descriptive exceptions with {@code explained}. */
     TlsHandshake(Channel channel, SSLEngine engine, int connectMillisMax, UnaryOperator<Throwable> explained) {
@@ -44,8 +44,10 @@ final class TlsHandshake {
         return usable.isSuccess();
     }
 
-    boolean beganAfter(long nanoTime) {
-        return startNanos - nanoTime > 0;
+    /** Returns the channel of a late handshake to the caller that takes it over. */
+    Channel claim() {
+        isUnused = false;
+        return channel;
     }
 
     /** Returns the time since the channel began to connect. */
@@ -70,11 +72,10 @@ final class TlsHandshake {
 
     /** Completes {@code result} with the outcome. If that takes too long, runs {@code onLate} and fails the result. */
     void await(Promise<Channel> result, long waitMillis, Runnable onLate) {
-        isAwaited = true;
         Future<?> timeout = channel.eventLoop()
                 .schedule(
                         () -> {
-                            isAwaited = false;
+                            isUnused = true;
                             onLate.run();
                             var _ = result.tryFailure(timedOut());
                         },
@@ -108,7 +109,7 @@ final class TlsHandshake {
             if (!hasSucceeded()) {
                 return;
             }
-            if (!isAwaited) {
+            if (isUnused) {
                 var _ = channel.close();
                 return;
             }
