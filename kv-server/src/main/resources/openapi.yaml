@@ -1751,7 +1751,6 @@ paths:
       operationId: deleteToken
       tags: [access]
       summary: Revoke a token
-      description: The token from which the server derives the key of its Raft port gets 400. Replace it in the file of `--operator-token` instead.
       parameters:
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/forward'

@@ -336,7 +336,6 @@ public final class Server implements AutoCloseable {
                         store.directory().id(),
                         config.access().authEnabled(),
                         exposure.isRaftOpen(),
-                        operatorToken::isRaftKey,
                         operatorToken::createdMillis,
                         tls::expiry,
                         listeners.raftAddress().toString(),

@@ -137,7 +137,6 @@ public class HttpBenchmark {
                                 "",
                                 false,
                                 false,
-                                _ -> false,
                                 () -> -1,
                                 () -> null,
                                 null,

@@ -124,7 +124,7 @@ public record Api(
                 new ProbeService(responses.node, local.directoryId(), lastTurnAgeMillis, replay, isOpeningPort),
                 new WatchService(responses, watches, authorizer),
                 new LimitService(store),
-                new AccessService(gateway, authorizer, local.isRaftKey()),
+                new AccessService(gateway, authorizer),
                 new BackupService(gateway, backups, cluster::id, cluster.currentUuid(), metrics.snapshots()),
                 new MetricsService(metrics),
                 new OpenApiService(),

@@ -123,11 +123,6 @@ public final class OperatorToken {
         }
     }
 
-    /** Returns whether the Raft port's key is derived from the token with this ID. Does not block. */
-    public boolean isRaftKey(long tokenId) {
-        return derivesRaftKey && fromFile.id() == tokenId;
-    }
-
     /** Returns the creation time of the file's token, which identifies it to other servers, or -1. Does not block. */
     public long createdMillis() {
         Access.Token own = node.access().tokens().get(fromFile);

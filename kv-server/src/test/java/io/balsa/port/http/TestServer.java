@@ -132,7 +132,6 @@ public final class TestServer implements AutoCloseable, AfterEachCallback, After
                         "d1",
                         false,
                         false,
-                        _ -> false,
                         () -> -1,
                         () -> null,
                         null,

@@ -170,17 +170,6 @@ final class RevocationTest {
     }
 
     @Test
-    void tokenThatIsTheKeyOfTheRaftPortCannotBeDeleted() throws Exception {
-        restart(true);
-        String delete = "DELETE /v1/tokens/" + Tokens.id(Tokens.credential(OPERATOR));
-        assertThat(status("nobody", delete, "")).isEqualTo(401);
-        JsonNode problem = json(request(OPERATOR, delete, ""));
-        assertThat(problem.path("status").asInt()).isEqualTo(400);
-        assertThat(problem.path("detail").asString()).contains("Raft port", "--operator-token");
-        assertThat(status(OPERATOR, "GET /v1/users", "")).isEqualTo(200);
-    }
-
-    @Test
     @Tag("extended")
     void deletedOperatorTokenStaysRevokedAfterARestartAndANewTokenFileIsLoaded() throws Exception {
         String[] certificates = raftCertificates();

@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * The endpoints for {@code /v1/access}, roles, users and tokens. A token is returned once, at its creation; only its
@@ -51,10 +50,8 @@ public final class AccessService implements Service {
     private final NodeGateway gateway;
     private final Responses responses;
     private final ClusterAuthorizer authorizer;
-    private final LongPredicate isRaftKey;
 
-    public AccessService(NodeGateway gateway, ClusterAuthorizer authorizer, LongPredicate isRaftKey) {
-        this.isRaftKey = isRaftKey;
+    public AccessService(NodeGateway gateway, ClusterAuthorizer authorizer) {
         this.gateway = gateway;
         this.responses = gateway.responses;
         this.authorizer = authorizer;
@@ -85,7 +82,8 @@ public final class AccessService implements Service {
         routes.allowVariableInQuery(ROLE);
         routes.allowVariableInQuery(USER);
         routes.allowVariableInQuery(USER + "/tokens", "/v1/tokens");
-        gateway.operatorChange(routes.delete("/v1/tokens/{id}", this::deleteToken));
+        gateway.operatorChange(routes.delete(
+                "/v1/tokens/{id}", exchange -> delete(exchange, new AccessCommand.DeleteToken(token(exchange)))));
     }
 
     /** Returns the user or role name in the path. Throws {@link Refused} if it is invalid. */
@@ -223,18 +221,6 @@ public final class AccessService implements Service {
                         .sendObject(status(result), json -> user(json, responses.node.access(), name, roles));
             });
         });
-    }
-
-    private void deleteToken(Exchange exchange) {
-        long id = token(exchange);
-        if (!isRaftKey.test(id)) {
-            delete(exchange, new AccessCommand.DeleteToken(id));
-            return;
-        }
-        Problem refusal = Problem.badRequest("this token would still admit servers to the Raft port; to revoke it,"
-                + " write a new one to the file of --operator-token on all servers; nothing was changed");
-        exchange.admit();
-        authorizer.requireOperator(exchange, () -> exchange.response().send(refusal));
     }
 
     private void delete(Exchange exchange, AccessCommand command) {

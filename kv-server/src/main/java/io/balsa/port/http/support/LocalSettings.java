@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasAuthSetting whether it was started with {@code --auth}
  * @param isRaftOpen whether other hosts can use its Raft port without a credential
- * @param isRaftKey returns whether it derives that port's key from the token with an ID
  * @param tokenCreatedMillis returns the creation time of the token in its {@code --operator-token}, or -1
  * @param certificateExpiry when the first of its TLS certificates expires; null without TLS
  * @param raftAddress the address that it advertises to other servers, or null if it is unknown
@@ -27,7 +25,6 @@ public record LocalSettings(
         String directoryId,
         boolean hasAuthSetting,
         boolean isRaftOpen,
-        LongPredicate isRaftKey,
         LongSupplier tokenCreatedMillis,
         Supplier<@Nullable Instant> certificateExpiry,
         @Nullable String raftAddress,
