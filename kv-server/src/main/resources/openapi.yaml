@@ -4761,7 +4761,7 @@ components:
             with `balsa access off`.
           type: string
           enum: ['on', 'off', turned_off]
-        raftPortOpen: {description: Present if other machines can use this server's Raft port without a credential., type: boolean}
+        raftPortOpen: {description: "Present in `/v1/cluster/servers` if other machines can use this server's Raft port without a credential.", type: boolean}
         certificateExpiresAt: {description: The earliest expiry time of this server's TLS certificates., type: [string, 'null'], format: date-time}
         raftAddress: {description: The address at which other servers reach this server., type: [string, 'null']}
         nodeName: {description: "The value of `--node-name`, or empty.", type: string}

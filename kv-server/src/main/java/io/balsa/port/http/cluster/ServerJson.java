@@ -76,9 +76,6 @@ public final class ServerJson {
         json.field("dataDirectoryId", local.directoryId());
         json.field("commandVersion", status.membership().commandVersion());
         json.field("authentication", authentication());
-        if (local.isRaftOpen()) {
-            json.field("raftPortOpen", true);
-        }
         json.nullable("certificateExpiresAt", local.certificateExpiry().get());
         location(json);
         json.field("connections", local.connections().getAsInt());
@@ -130,6 +127,9 @@ public final class ServerJson {
         json.beginObject();
         json.beginObject("status");
         status(json, status);
+        if (local.isRaftOpen()) {
+            json.field("raftPortOpen", true);
+        }
         json.endObject();
         json.field("roomBytes", store.sizes().get().freeBytes());
         json.field(
