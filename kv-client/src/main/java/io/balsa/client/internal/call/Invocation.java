@@ -573,7 +573,9 @@ public final class Invocation<T> {
         long waitedNanos = shared.timer.nanoTime() - late.sentAtNanos;
         RetryPacer.Job job = call.job();
         // A waiter loses nothing by a late renewal, so it needs no time for a second attempt.
-        long deadlineNanos = job != null && job.mayWait ? Long.MAX_VALUE : call.options().deadline().toNanos();
+        long deadlineNanos = job != null && job.mayWait
+                ? Long.MAX_VALUE
+                : call.options().deadline().toNanos();
         boolean isAsSlowAsBefore = waitedNanos < policy.expectedNanos(deadlineNanos, endpoints.responseNanos(server));
         if (isAsSlowAsBefore || (isPatient() && !endpoints.hasAnsweredAfter(late.sentAtNanos + OVERTAKEN_NANOS))) {
             return false;

@@ -276,7 +276,8 @@ final class Connector {
                 } else if (handshake == null) {
                     usable.setSuccess(channel);
                 } else {
-                    handshake.await(usable, connectMillisMax - handshake.ageMillis(), () -> lateHandshakes.keep(handshake));
+                    handshake.await(
+                            usable, connectMillisMax - handshake.ageMillis(), () -> lateHandshakes.keep(handshake));
                     handshake.begin();
                 }
             });

@@ -298,7 +298,8 @@ public final class SharedWatches extends Supervisor.Task {
             if (stream.phase == SharedStream.Phase.LIVE || watches.pacer.isBackingOff()) {
                 stream.sinceNanos = nowNanos;
             } else if (!stream.isFailing
-                    && nowNanos - stream.sinceNanos > Math.max(hasWorked ? RECONNECT_NANOS : 0, watches.pacer.newConnectionNanos())
+                    && nowNanos - stream.sinceNanos
+                            > Math.max(hasWorked ? RECONNECT_NANOS : 0, watches.pacer.newConnectionNanos())
                     && (stream.failure != null || !hasWorked)) {
                 markFailing(stream);
             }
