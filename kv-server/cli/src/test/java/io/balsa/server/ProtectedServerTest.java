@@ -106,7 +106,7 @@ final class ProtectedServerTest {
             String forwarded = node.http + "\r\n" + header;
             assertThat(get("/v1/kv/k", forwarded))
                     .startsWith("HTTP/1.1 403 ")
-                    .contains("protected_mode", "a proxy has forwarded", node.http, "--allowed-hosts");
+                    .contains("protected_mode", "a proxy has forwarded", "(Host: 127.0.0.1)", "--allowed-hosts");
             assertThat(send(node.httpPort, "DELETE /v1/kv/k", forwarded, "")).startsWith("HTTP/1.1 403 ");
             assertThat(range(forwarded)).startsWith("HTTP/1.1 403 ");
             assertThat(get("/readyz", forwarded)).startsWith("HTTP/1.1 200 ");
