@@ -7,7 +7,7 @@
 
   <groupId>io.balsa</groupId>
   <artifactId>balsa</artifactId>
-  <version>0.11.0-SNAPSHOT</version>
+  <version>0.11.0</version>
   <packaging>pom</packaging>
   <name>Balsa</name>
   <description>A Raft-replicated key-value store for the few facts that a whole system must agree on</description>
@@ -54,7 +54,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Maven Central's publishing plugin ignores maven.deploy.skip. -->
     <skipPublishing>${maven.deploy.skip}</skipPublishing>
-    <project.build.outputTimestamp>2027-01-08T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-10T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The newest one whose native transport resolves, too. -->
     <netty.version>4.2.22.Final</netty.version>

@@ -1,4 +1,4 @@
-(defproject io.balsa/jepsen "0.11.0-SNAPSHOT"
+(defproject io.balsa/jepsen "0.11.0"
   :description "The workloads of this module under Jepsen's own library, for those who have five machines"
   :license {:name "Apache-2.0"}
   ;; Stay on Jepsen 0.3.11. In 0.3.12 and later, the kill fault finds no process to kill, so a test would pass without any

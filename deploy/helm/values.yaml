@@ -3,7 +3,7 @@
 fullnameOverride: ""
 
 # An image built from deploy/container/Containerfile, in a registry that the cluster can reach.
-image: balsa:0.11.0-SNAPSHOT
+image: balsa:0.11.0
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.balsa</groupId>
     <artifactId>balsa</artifactId>
-    <version>0.11.0-SNAPSHOT</version>
+    <version>0.11.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>balsa-cli</artifactId>

@@ -14,7 +14,7 @@
   <version>1</version>
   <properties>
     <java.version>25</java.version>
-    <balsa.version>0.11.0-SNAPSHOT</balsa.version>
+    <balsa.version>0.11.0</balsa.version>
   </properties>
   <dependencies>
     <dependency>

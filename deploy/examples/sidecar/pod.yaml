@@ -10,7 +10,7 @@ spec:
     fsGroup: 2000
   initContainers:
     - name: pull
-      image: balsa:0.11.0-SNAPSHOT
+      image: balsa:0.11.0
       # Makes this a sidecar, which starts before the other containers and stops after them.
       restartPolicy: Always
       args: [pull, /config, --prefix, config/traefik, --watch]

@@ -11,7 +11,7 @@
     <dependency>
       <groupId>io.balsa</groupId>
       <artifactId>kv-client</artifactId>
-      <version>0.11.0-SNAPSHOT</version>
+      <version>0.11.0</version>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
