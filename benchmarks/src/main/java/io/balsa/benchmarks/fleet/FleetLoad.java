@@ -6,19 +6,16 @@ import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.EtcdServers;
 import io.balsa.benchmarks.cluster.ServerKind;
 import io.balsa.benchmarks.fleet.FleetTrial.Fault;
-import io.balsa.benchmarks.report.Markdown;
+import io.balsa.benchmarks.report.Comparison;
+import io.balsa.benchmarks.report.Results;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +30,7 @@ import picocli.CommandLine.Option;
         description = "Runs many application instances on local three-node clusters. Exits with 1 if a fleet of Balsa"
                 + " does not recover, loses a registration or a position in a queue, or loses a leader to a leader kill or a"
                 + " rolling restart.")
-public final class FleetLoad implements Callable<Integer> {
+public final class FleetLoad implements Comparison {
     @Option(
             names = "--systems",
             split = ",",
@@ -85,16 +82,52 @@ public final class FleetLoad implements Callable<Integer> {
     @Option(names = "--work-dir", defaultValue = "benchmarks/target/fleet", description = "Directory for cluster data.")
     private Path work = Path.of("benchmarks/target/fleet");
 
+    @Option(names = "--out", description = "Output directory for results/fleet.csv.")
+    private Path out = Path.of("benchmarks/target/fleet-report");
+
     private String secrets = "";
     private final List<String> columns = new ArrayList<>();
+    private final FleetTable table = new FleetTable();
 
-    /** The results by row and column. */
-    private final Map<String, Map<String, String>> rows = new LinkedHashMap<>();
+    /** Has only the aborted measurements. Losses are figures of the table. */
+    private final Results results = new Results();
 
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new FleetLoad())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+        System.exit(parser(new FleetLoad()).execute(arguments));
+    }
+
+    /** Returns a measurement that has yet to run. */
+    public static FleetLoad of(List<String> arguments) {
+        FleetLoad load = new FleetLoad();
+        parser(load).parseArgs(arguments.toArray(String[]::new));
+        return load;
+    }
+
+    private static CommandLine parser(FleetLoad load) {
+        return new CommandLine(load).setCaseInsensitiveEnumValuesAllowed(true);
+    }
+
+    @Override
+    public List<String> missing() {
+        return systems.stream()
+                .map(kind -> servers(kind).missing())
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    @Override
+    public List<String> versions() {
+        return systems.stream().map(kind -> servers(kind).description()).toList();
+    }
+
+    @Override
+    public Results results() {
+        return results;
+    }
+
+    @Override
+    public String summary() {
+        return table.markdown(columns);
     }
 
     @Override
@@ -120,13 +153,17 @@ public final class FleetLoad implements Callable<Integer> {
                     hasPassed &= measure(kind, size, servers, column) || !kind.mustPass();
                 } catch (IOException failure) {
                     System.err.println("FAILED: " + column + ": " + failure);
+                    results.fail("the fleet (" + column + ") was aborted: "
+                            + String.valueOf(failure.getMessage())
+                                    .lines()
+                                    .findFirst()
+                                    .orElse(""));
                     hasPassed &= !kind.mustPass();
                 }
             }
         }
-        Markdown table = Markdown.table(cells("", column -> column));
-        rows.forEach((name, values) -> table.row(cells(name, column -> values.getOrDefault(column, "–"))));
-        System.out.print(table);
+        System.out.print(summary());
+        Files.writeString(Files.createDirectories(out.resolve("results")).resolve("fleet.csv"), table.csv());
         return hasPassed && !columns.isEmpty() ? 0 : 1;
     }
 
@@ -149,8 +186,8 @@ public final class FleetLoad implements Callable<Integer> {
                         cluster.addresses(),
                         kind == InstanceKind.ETCD ? "" : Security.read(secrets).token());
                 FleetTrial trial = new FleetTrial(cluster, fleet, store, (row, value) -> {
-                    System.err.println(column + ": " + row + ": " + value);
-                    rows.computeIfAbsent(row, name -> new LinkedHashMap<>()).put(column, value);
+                    System.err.println(column + ": " + row + ": " + FleetTable.format(List.of(value)));
+                    table.add(row, column, value);
                 });
                 trial.settle(rampUp, Duration.ofSeconds(settleSeconds));
                 boolean hasPassed = trial.idle(Duration.ofSeconds(seconds));
@@ -160,9 +197,5 @@ public final class FleetLoad implements Callable<Integer> {
                 return hasPassed;
             }
         }
-    }
-
-    private String[] cells(String first, UnaryOperator<String> others) {
-        return Stream.concat(Stream.of(first), columns.stream().map(others)).toArray(String[]::new);
     }
 }

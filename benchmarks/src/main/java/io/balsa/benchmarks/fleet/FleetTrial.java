@@ -4,13 +4,9 @@ import io.balsa.benchmarks.cluster.Address;
 import io.balsa.benchmarks.cluster.Cluster;
 import io.balsa.benchmarks.cluster.ServerMetrics;
 import io.balsa.benchmarks.cluster.Usage;
-import io.balsa.benchmarks.report.Markdown;
-import io.balsa.benchmarks.report.Spread;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -54,12 +50,12 @@ final class FleetTrial {
     private final Fleet fleet;
     private final int size;
     private final Store store;
-    private final BiConsumer<String, String> results;
+    private final BiConsumer<String, Number> results;
     private long latenessNanos;
     private int changes;
 
     /** Creates a trial that passes the name and the value of each figure to {@code results}. */
-    FleetTrial(Cluster cluster, Fleet fleet, Store store, BiConsumer<String, String> results) {
+    FleetTrial(Cluster cluster, Fleet fleet, Store store, BiConsumer<String, Number> results) {
         this.cluster = cluster;
         this.fleet = fleet;
         this.size = fleet.size;
@@ -99,11 +95,9 @@ final class FleetTrial {
             connections("Idle");
         }
         boolean isIntact = reportLosses("Start and idle", new Census(0, 0, 0, 0, 0, 0, 0), false);
-        List<Double> millis = new ArrayList<>();
         for (int i = 0; i < CHANGES; i++) {
-            millis.add(changeMillis());
+            add("One change reaches everyone, ms", changeMillis());
         }
-        results.accept("One change reaches everyone, ms", Markdown.spread(Spread.of(millis)));
         return isIntact;
     }
 
@@ -213,7 +207,8 @@ final class FleetTrial {
         Census after = census(0, 0);
         long leases = after.lostLeases() - before.lostLeases();
         long leaders = after.lostLeaderships() - before.lostLeaderships();
-        results.accept(phase + ": registrations and positions, leaders lost", leases + ", " + leaders);
+        results.accept(phase + ": registrations and positions lost", leases);
+        results.accept(phase + ": leaders lost", leaders);
         add(phase + ": generator's greatest lateness, ms", latenessNanos / 1e6);
         return leases == 0 && (leaders == 0 || mayLoseLeaders);
     }
@@ -253,7 +248,7 @@ final class FleetTrial {
     }
 
     private void add(String name, double value) {
-        results.accept(name, Markdown.number(value));
+        results.accept(name, value);
     }
 
     private static double secondsSince(long nanos) {

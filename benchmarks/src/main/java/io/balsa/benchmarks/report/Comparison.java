@@ -9,7 +9,7 @@ public interface Comparison extends Callable<Integer> {
     /** Returns why each of the systems that cannot run on this machine is unavailable. */
     List<String> missing();
 
-    /** Measures, writes the report, and returns the exit status. */
+    /** Measures, writes its files, and returns the exit status. */
     @Override
     Integer call() throws IOException, InterruptedException;
 
@@ -17,4 +17,9 @@ public interface Comparison extends Callable<Integer> {
     List<String> versions();
 
     Results results();
+
+    /** Returns the results as one table in Markdown. */
+    default String summary() {
+        return Summary.of(results());
+    }
 }
