@@ -3,11 +3,11 @@ package io.balsa.benchmarks.mainreport;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
 import io.balsa.benchmarks.compare.Compare;
+import io.balsa.benchmarks.fleet.FleetLoad;
 import io.balsa.benchmarks.operations.Operations;
 import io.balsa.benchmarks.report.Comparison;
 import io.balsa.benchmarks.report.Machine;
 import io.balsa.benchmarks.report.Results;
-import io.balsa.benchmarks.report.Summary;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -40,7 +40,10 @@ public final class MainReport implements Callable<Integer> {
     @Option(names = "--out", description = "Output directory. Use benchmarks to replace the published report.")
     private Path out = Path.of("benchmarks/target/main-report");
 
-    @Option(names = "--sections", split = ",", description = "Sections to measure.")
+    @Option(
+            names = "--sections",
+            split = ",",
+            description = "Sections to measure. RESULTS.md is replaced, and then has only these sections.")
     private List<Section> sections = List.of(Section.values());
 
     @Option(names = "--work-dir", description = "Directory for cluster data, and for each section's full tables.")
@@ -88,11 +91,17 @@ public final class MainReport implements Callable<Integer> {
         return switch (section.tool) {
             case COMPARE -> Compare.of(console, arguments);
             case OPERATIONS -> Operations.of(console, arguments);
+            case FLEET -> FleetLoad.of(arguments);
         };
     }
 
-    private void measure(Map<Section, Comparison> comparisons) throws IOException, InterruptedException {
+    void measure(Map<Section, Comparison> comparisons) throws IOException, InterruptedException {
         long start = System.nanoTime();
+        if (comparisons.size() < Section.values().length && Files.exists(out.resolve("RESULTS.md"))) {
+            console.println(
+                    "WARNING: " + out.resolve("RESULTS.md") + " will be replaced, and then have only the sections "
+                            + comparisons.keySet() + ". To keep it, press Ctrl-C and choose another --out.");
+        }
         Files.createDirectories(out.resolve(DATA));
         List<String> machine = Machine.describe(Files.createDirectories(work));
         StringBuilder text = new StringBuilder("""
@@ -108,9 +117,9 @@ public final class MainReport implements Callable<Integer> {
             Section section = each.getKey();
             Comparison compare = each.getValue();
             console.println("== " + section.title);
-            compare.call();
+            compare.call(); // Its status is ignored, because a fleet's losses are results to publish.
             compare.versions().forEach(line -> versions.putIfAbsent(line.substring(0, line.indexOf(' ')), line));
-            text.append(publish(section, compare.results()));
+            text.append(publish(section, compare));
             Files.writeString(
                     out.resolve("RESULTS.md"),
                     text + "\n## Machine and versions\n\n" + bullets(machine) + bullets(versions.values()));
@@ -124,7 +133,8 @@ public final class MainReport implements Callable<Integer> {
     }
 
     /** Copies a section's files into the report, notes its problems, and returns its text. */
-    private String publish(Section section, Results results) throws IOException {
+    private String publish(Section section, Comparison compare) throws IOException {
+        Results results = compare.results();
         Path files = work.resolve(section.toString()).resolve("results");
         String runs = DATA + section + ".csv";
         Files.copy(files.resolve(section.runs), out.resolve(runs), REPLACE_EXISTING);
@@ -137,7 +147,7 @@ public final class MainReport implements Callable<Integer> {
             Files.copy(files.resolve(section.chart), out.resolve(DATA + section.chart), REPLACE_EXISTING);
             paragraphs.add("![" + section.title + "](" + DATA + section.chart + ")");
         }
-        paragraphs.add(Summary.of(results).strip());
+        paragraphs.add(compare.summary().strip());
         paragraphs.add("[All runs](" + runs + ") of `" + section.tool.program + " " + section.arguments + "`.");
         return "\n" + String.join("\n\n", paragraphs) + "\n";
     }

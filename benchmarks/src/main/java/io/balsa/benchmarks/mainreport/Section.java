@@ -32,6 +32,15 @@ enum Section {
                     + "read-write-lock:16 --warm-up 8 --seconds 2 --rounds 3",
             "operations.csv",
             ""),
+    SEPARATE_CLIENTS(
+            "Separate clients",
+            """
+            Each of 64 Java clients has its own connections and one call in flight, so Balsa's client cannot batch calls.
+            The ratio is above 1 where Balsa is better.""",
+            Tool.OPERATIONS,
+            "--rows clients-put:64,clients-get:64 --warm-up 30 --seconds 2 --rounds 3",
+            "operations.csv",
+            ""),
     COMMAND_LINE(
             "Command line",
             "The elapsed time of `balsa get` and `etcdctl get`. The ratio is above 1 where Balsa is better.",
@@ -73,7 +82,19 @@ enum Section {
             ([method](README.md#lifecycle)). The servers are not warmed up.""",
             "--systems balsa,etcd,zookeeper --workloads lifecycle --clients 256 --seconds 7 --light-seconds 10 --rounds 3",
             "lifecycle.csv",
-            "lifecycle.svg");
+            "lifecycle.svg"),
+    FLEET(
+            "Fleet",
+            """
+            Each of 1,000 instances has a registration, a watch and a position in one of 100 elections ([method](README.md#measure-a-fleet)).
+            "Leaders lost" refers to those elections, and "all confirmed after" is the time to recover. Each fault is injected once.
+            Only Balsa's connections and requests are counted; an etcd instance always has one connection. A lateness of the
+            generator above 1,000 ms invalidates a run.""",
+            Tool.FLEET,
+            "--systems balsa,etcd --instances 1000 --ramp-up 20 --settle 60 --seconds 20"
+                    + " --faults leader_kill,rolling_restart,full_restart",
+            "fleet.csv",
+            "");
 
     /** With 256 callers, ZooKeeper is slower with a delay of 1 or 3 ms, and no faster with 30 ms. */
     private static final String JAVA_CLIENTS = "--together --systems balsa,etcd,zookeeper,zookeeper-delay-12";
@@ -81,7 +102,8 @@ enum Section {
     /** The programs that measure a section. */
     enum Tool {
         COMPARE("benchmarks/run compare", "--balsa-jar"),
-        OPERATIONS("benchmarks/run operations", "--jar");
+        OPERATIONS("benchmarks/run operations", "--jar"),
+        FLEET("benchmarks/run fleet", "--jar");
 
         final String program;
         final String jarOption;

@@ -1,4 +1,4 @@
-/** The main report: a fixed list of runs of {@code compare} and {@code operations}, written as one page. */
+/** The main report: a fixed list of runs of {@code compare}, {@code operations} and {@code fleet}, written as one page. */
 @NullMarked
 package io.balsa.benchmarks.mainreport;
 
