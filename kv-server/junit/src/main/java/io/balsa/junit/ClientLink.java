@@ -22,8 +22,13 @@ final class ClientLink implements ClientObserver, LeaseObserver, AutoCloseable {
 
     ClientLink(Collection<Integer> serverPorts) throws IOException {
         ports = Ports.free(serverPorts.size());
-        for (int port : serverPorts) {
-            proxies.add(new TcpProxy(ports.get(proxies.size()), port));
+        try {
+            for (int port : serverPorts) {
+                proxies.add(new TcpProxy(ports.get(proxies.size()), port));
+            }
+        } catch (IOException | RuntimeException failed) {
+            close();
+            throw failed;
         }
     }
 

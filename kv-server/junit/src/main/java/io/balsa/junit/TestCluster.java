@@ -169,12 +169,19 @@ public final class TestCluster implements AutoCloseable {
                     "the election timeout must be 100 to 60,000 ms; got " + electionTimeout.toMillis() + " ms");
         }
         NodeTesting.limitLog(logLevel());
+        TestCluster cluster;
         try {
-            TestCluster cluster = new TestCluster(nodes, etcd, electionTimeout);
-            cluster.heal();
-            return cluster;
+            cluster = new TestCluster(nodes, etcd, electionTimeout);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
+        }
+        try {
+            cluster.heal();
+            return cluster;
+        } catch (RuntimeException | Error failed) {
+            try (cluster) { // A failure to close it must not hide the cause.
+                throw failed;
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import io.balsa.process.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +66,50 @@ final class PortRangeIT {
                 assertThatThrownBy(cluster::newClient).hasMessageContaining("is exhausted");
             }
         }
+    }
+
+    @Test
+    void clusterThatFailsToStartFreesItsPorts() throws IOException {
+        List<Integer> free = leaveFree(3);
+        // Fails the creation of the thread that starts the server.
+        ThreadLocal<Boolean> noThreads = new InheritableThreadLocal<>() {
+            @Override
+            protected Boolean childValue(Boolean parent) {
+                if (StackWalker.getInstance()
+                        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("heal")))) {
+                    throw new IllegalStateException("no thread");
+                }
+                return parent;
+            }
+        };
+        noThreads.set(true);
+        try {
+            assertThatThrownBy(() -> TestCluster.start(1)).hasMessage("no thread");
+        } finally {
+            noThreads.remove();
+        }
+
+        assertThat(Ports.free(3)).hasSameElementsAs(free);
+    }
+
+    @Test
+    void linkThatFailsToOpenFreesItsPorts() throws IOException {
+        List<Integer> free = leaveFree(2);
+        List<Integer> failingServers = new AbstractList<>() {
+            @Override
+            public Integer get(int index) {
+                throw new IllegalStateException("no socket");
+            }
+
+            @Override
+            public int size() {
+                return 2;
+            }
+        };
+
+        assertThatThrownBy(() -> new ClientLink(failingServers)).hasMessage("no socket");
+
+        assertThat(Ports.free(2)).hasSameElementsAs(free);
     }
 
     /** Selects the smallest range around ports that this JVM has reserved, and takes all of its other ports. */
