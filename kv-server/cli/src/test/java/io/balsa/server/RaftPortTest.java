@@ -11,6 +11,10 @@ import io.balsa.port.admission.auth.Tokens;
 import io.balsa.testkit.Directories;
 import io.balsa.testkit.LocalNode;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -109,6 +113,15 @@ final class RaftPortTest {
         assertThat(LocalNode.run(Balsa.forSingleCommand(new DoctorCommand()), doctor)
                         .output())
                 .contains("raft-open");
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest status = HttpRequest.newBuilder(URI.create(node.url + "/v1/status"))
+                    .header("Authorization", "Bearer " + Files.readString(operator).strip())
+                    .build();
+            assertThat(http.send(status, BodyHandlers.ofString()).body())
+                    .as("the status, which every user may read")
+                    .contains("\"authentication\"")
+                    .doesNotContain("raftPortOpen");
+        }
 
         node.stop();
         give(node, token);

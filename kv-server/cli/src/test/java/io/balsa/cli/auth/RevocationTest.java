@@ -170,6 +170,14 @@ final class RevocationTest {
     }
 
     @Test
+    void tokenThatIsTheKeyOfTheRaftPortCanBeDeletedWithAWarning() throws Exception {
+        restart(true);
+        balsa("token delete " + Tokens.id(Tokens.credential(OPERATOR)));
+        assertThat(status(OPERATOR, "GET /v1/users", "")).isEqualTo(401);
+        awaitLogged("still admits servers to the Raft port");
+    }
+
+    @Test
     @Tag("extended")
     void deletedOperatorTokenStaysRevokedAfterARestartAndANewTokenFileIsLoaded() throws Exception {
         String[] certificates = raftCertificates();
