@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.balsa.client.FakeServer.Response;
 import io.balsa.client.ScriptedCalls.Sent;
 import io.balsa.client.internal.net.Endpoint;
+import io.balsa.client.internal.request.LeaseCalls;
 import io.balsa.client.internal.routing.RetryPacer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -112,6 +113,19 @@ final class HomeServerTest {
     }
 
     @Test
+    void aWaiterMakesNoSecondAttemptWhileItsOnlyAddressIsAsSlowAsBefore() {
+        try (ScriptedCalls own = new ScriptedCalls(false, ScriptedCalls.FIRST)) {
+            own.endpoints.recordResponseTime(
+                    Endpoint.parse(ScriptedCalls.FIRST), Duration.ofSeconds(8).toNanos());
+            RetryPacer.Job job = own.parts.leases().newJob();
+            job.mayWait = true;
+            var _ = own.parts.leases().renew(1, own.calls.cluster(), Duration.ofSeconds(10), job);
+            own.advanceMillis(8_000);
+            assertThat(own.rest()).hasSize(1);
+        }
+    }
+
+    @Test
     void aWaiterThatGetsItsLockIsNoLongerPatient() {
         renewPatiently().mayWait = false;
         client.advanceMillis(760);
@@ -192,6 +206,17 @@ final class HomeServerTest {
         assertThat(client.endpoints.budget().take()).isTrue();
         client.advanceMillis(2_400);
         assertThat(client.rest()).isEmpty();
+    }
+
+    @Test
+    void theFirstBackgroundRequestWaitsHalfOfItsDeadlineForASilentHome() {
+        var _ = client.calls.startInternal(LeaseCalls.grant(Duration.ofSeconds(15), client.calls.defaults())
+                .pacedBy(client.parts.leases().newJob()));
+        assertThat(client.next("/v1/leases").endpoint).isEqualTo(home);
+        client.advanceMillis(1_990);
+        assertThat(client.rest()).isEmpty();
+        client.advanceMillis(20);
+        assertThat(client.next("/v1/leases").endpoint).isNotEqualTo(home);
     }
 
     @ParameterizedTest

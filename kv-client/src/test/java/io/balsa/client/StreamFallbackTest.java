@@ -54,6 +54,26 @@ final class StreamFallbackTest {
     }
 
     @Test
+    void streamThatHasWorkedGetsFiveSecondsToReturn() {
+        queue(0).respond(Response.json(200, "{\"type\":\"progress\",\"revision\":1}\n"));
+        Await.until(client.calls.pacer()::isBackingOff);
+        client.calls.pacer().succeeded(); // Another request ends the outage.
+        client.awaitSent("/v1/watch").respond(Response.html(502));
+        Await.gracePeriod();
+        client.advanceMillis(3_800);
+        client.awaitSent("/v1/leases/7/keepalive").respond(Response.json(200, LOCK.formatted("lease")));
+        client.advanceMillis(1_180);
+        Await.gracePeriod();
+        client.advanceMillis(10);
+        Await.gracePeriod();
+        assertThat(client.rest()).noneMatch(sent -> sent.target.startsWith(POLL));
+
+        client.advanceMillis(20);
+
+        leadThroughAPoll();
+    }
+
+    @Test
     void rejectedStreamIsReplacedAtOnce() {
         queue(0).respond(Response.html(404));
 
