@@ -115,7 +115,9 @@ final class RaftPortTest {
                 .contains("raft-open");
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpRequest status = HttpRequest.newBuilder(URI.create(node.url + "/v1/status"))
-                    .header("Authorization", "Bearer " + Files.readString(operator).strip())
+                    .header(
+                            "Authorization",
+                            "Bearer " + Files.readString(operator).strip())
                     .build();
             assertThat(http.send(status, BodyHandlers.ofString()).body())
                     .as("the status, which every user may read")

@@ -76,7 +76,8 @@ final class PortRangeIT {
             @Override
             protected Boolean childValue(Boolean parent) {
                 if (StackWalker.getInstance()
-                        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("heal")))) {
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getMethodName().equals("heal")))) {
                     throw new IllegalStateException("no thread");
                 }
                 return parent;
