@@ -1,5 +1,6 @@
 package io.balsa.benchmarks.cluster;
 
+import io.balsa.process.Ports;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -194,6 +195,9 @@ public final class Cluster implements AutoCloseable {
     public void close() throws IOException {
         killAll();
         Runtime.getRuntime().removeShutdownHook(hook);
+        for (Address address : addresses()) {
+            Ports.release(List.of(address.clientPort(), address.peerPort(), address.electionPort()));
+        }
         delete(directory);
     }
 
