@@ -416,12 +416,12 @@ public final class Server implements AutoCloseable {
                 vertx,
                 new StallAlarm(vertx, config.id(), raftThread.stallGuard(), transport.stallNotices()),
                 eventLoops());
-        vertx.setPeriodic(AddressUpdater.INTERVAL_MILLIS, timer -> {
+        every(AddressUpdater.INTERVAL_MILLIS, () -> {
             addressUpdater.record();
             peers.checkForRemoval();
         });
         manageTokens();
-        vertx.setPeriodic(WATCHES_RELAX_MILLIS, timer -> watches.shrinkIfIdle());
+        every(WATCHES_RELAX_MILLIS, watches::shrinkIfIdle);
         // An embedded server adds JVM metrics only when scraped, because applications usually have their own.
         if (!host.isEmbedded()) {
             vertx.setTimer(
@@ -446,7 +446,13 @@ public final class Server implements AutoCloseable {
         FollowerLag followers = new FollowerLag(
                 raftThread.leaseHold()::setFollowersLagging,
                 peer -> TransportRemoteServers.lags(transport, peer, FollowerLag.POLL_MILLIS));
-        vertx.setPeriodic(FollowerLag.POLL_MILLIS, timer -> followers.poll(raftThread.status()));
+        every(FollowerLag.POLL_MILLIS, () -> followers.poll(raftThread.status()));
+    }
+
+    /** Repeats a task, and stops before the parts that are open now close, because their threads would reject its work. */
+    private void every(long millis, Runnable task) {
+        long timer = vertx.setPeriodic(millis, _ -> task.run());
+        closeStack.closeLater(() -> vertx.cancelTimer(timer));
     }
 
     /** Records on a worker thread: the first entry opens the audit file, which must not block Raft's thread. */
@@ -474,18 +480,15 @@ public final class Server implements AutoCloseable {
     }
 
     private void manageTokens() {
-        vertx.setPeriodic(OperatorToken.INTERVAL_MILLIS, timer -> operatorToken.poll());
+        every(OperatorToken.INTERVAL_MILLIS, operatorToken::poll);
         if (config.access().operatorToken() != null) {
-            vertx.setPeriodic(
-                    OperatorToken.RELOAD_MILLIS,
-                    timer -> vertx.executeBlocking(Executors.callable(operatorToken::reload)));
+            every(OperatorToken.RELOAD_MILLIS, () -> vertx.executeBlocking(Executors.callable(operatorToken::reload)));
         }
         TokenExpiry expiry = new TokenExpiry(raftThread, this::audit);
         long startNanos = System.nanoTime();
-        vertx.setPeriodic(
+        every(
                 TokenExpiry.INTERVAL_MILLIS,
-                timer ->
-                        expiry.deleteExpired(System.currentTimeMillis(), (System.nanoTime() - startNanos) / 1_000_000));
+                () -> expiry.deleteExpired(System.currentTimeMillis(), (System.nanoTime() - startNanos) / 1_000_000));
     }
 
     /** Returns the event loops, which run all of the server's work except background tasks such as checkpoints. */
