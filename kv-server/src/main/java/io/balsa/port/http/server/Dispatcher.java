@@ -41,8 +41,6 @@ final class Dispatcher {
     final ReplyQueue replies;
     final SharedBodies bodies;
     final LoopPacer uploads;
-    /** Paces the first read of new connections. They have their own queue, so that a probe does not wait behind uploads. */
-    final LoopPacer arrivals;
     /** The buffer that all JSON responses of this event loop reuse. */
     final JsonBuffer json = new JsonBuffer();
 
@@ -62,7 +60,6 @@ final class Dispatcher {
         this.routes = server.routes(context);
         this.replies = new ReplyQueue(context);
         this.uploads = new LoopPacer(vertx);
-        this.arrivals = LoopPacer.ofNewConnections(vertx);
         this.bodies = new SharedBodies(server.memory());
         this.otherTimer = server.metrics.httpTimer("other", "other");
     }
@@ -81,6 +78,11 @@ final class Dispatcher {
         if (budget == null) {
             close.run();
             return;
+        }
+        if (budget.exceededLimit() == null) {
+            server.listening.admitted(channel);
+        } else {
+            server.listening.reserved(channel);
         }
         Connection connection = new Connection(this, channel, budget);
         connections.put(http, connection);
