@@ -442,7 +442,9 @@ public final class Server implements AutoCloseable {
     }
 
     private void watchForLag(TcpTransport transport) {
-        raftThread.leaseHold().watch(eventLoops());
+        List<Executor> queues = new ArrayList<>(eventLoops());
+        queues.addAll(http.arrivalQueues());
+        raftThread.leaseHold().watch(queues);
         FollowerLag followers = new FollowerLag(
                 raftThread.leaseHold()::setFollowersLagging,
                 peer -> TransportRemoteServers.lags(transport, peer, FollowerLag.POLL_MILLIS));

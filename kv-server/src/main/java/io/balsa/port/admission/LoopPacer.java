@@ -27,6 +27,8 @@ public final class LoopPacer {
     private final Executor nextPass;
     private final LongSupplier nanoClock;
     private final Set<Runnable> paused = new LinkedHashSet<>();
+    private int startsPerRound = Integer.MAX_VALUE;
+    private int starts;
     private boolean inRound;
     private long roundStartNanos;
 
@@ -41,12 +43,20 @@ public final class LoopPacer {
         this.nanoClock = nanoClock;
     }
 
+    /** Creates a pacer for first reads. Their work follows in the next pass, so it limits their number as well. */
+    public static LoopPacer ofNewConnections(Vertx vertx) {
+        LoopPacer pacer = new LoopPacer(vertx);
+        pacer.startsPerRound = RESUMES_PER_ROUND;
+        return pacer;
+    }
+
     /** Returns whether work on a large body must wait. If so, {@code resume} runs in a later time slice. */
     public boolean pauses(Runnable resume) {
         if (!inRound) {
             beginRound();
         }
-        if (paused.isEmpty() && hasTime()) {
+        if (paused.isEmpty() && hasTime() && starts < startsPerRound) {
+            starts++;
             return false;
         }
         paused.add(resume);
@@ -63,6 +73,7 @@ public final class LoopPacer {
 
     private void beginRound() {
         inRound = true;
+        starts = 0;
         roundStartNanos = nanoClock.getAsLong();
         nextPass.execute(this::endRound);
     }

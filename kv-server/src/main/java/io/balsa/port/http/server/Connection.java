@@ -66,6 +66,23 @@ final class Connection {
         if (tls != null) {
             tls.accept(channel, _ -> filter.rejectPlaintext());
         }
+        // A response needs several passes of the event loop, and a burst of first requests would make each take
+        // seconds.
+        if (dispatcher.arrivals.pauses(this::startReading)) {
+            channel.config().setAutoRead(false);
+        } else {
+            startReading();
+        }
+    }
+
+    /** Gives the connection its turn, which lets the port accept another. */
+    private void startReading() {
+        if (budget.exceededLimit() == null) {
+            dispatcher.server.listening.admitted(channel);
+        } else {
+            dispatcher.server.listening.reserved(channel);
+        }
+        resumeReading();
     }
 
     void requestDecoded() {

@@ -41,6 +41,8 @@ final class Dispatcher {
     final ReplyQueue replies;
     final SharedBodies bodies;
     final LoopPacer uploads;
+    /** Paces the first read of new connections. They have their own queue, so that a probe does not wait behind uploads. */
+    final LoopPacer arrivals;
     /** The buffer that all JSON responses of this event loop reuse. */
     final JsonBuffer json = new JsonBuffer();
 
@@ -60,6 +62,7 @@ final class Dispatcher {
         this.routes = server.routes(context);
         this.replies = new ReplyQueue(context);
         this.uploads = new LoopPacer(vertx);
+        this.arrivals = LoopPacer.ofNewConnections(vertx);
         this.bodies = new SharedBodies(server.memory());
         this.otherTimer = server.metrics.httpTimer("other", "other");
     }
@@ -79,11 +82,6 @@ final class Dispatcher {
             close.run();
             return;
         }
-        if (budget.exceededLimit() == null) {
-            server.listening.admitted(channel);
-        } else {
-            server.listening.reserved(channel);
-        }
         Connection connection = new Connection(this, channel, budget);
         connections.put(http, connection);
         http.closeHandler(closed -> {
@@ -92,6 +90,15 @@ final class Dispatcher {
             completeIfEmpty();
         });
         connection.open();
+    }
+
+    /** Runs a task once this loop has started to read the connections that wait now. Thread-safe. */
+    void runAfterArrivals(Runnable task) {
+        context.runOnContext(_ -> {
+            if (!arrivals.pauses(task)) {
+                task.run();
+            }
+        });
     }
 
     /** Receives each request from Vert.x, valid or not. */

@@ -26,6 +26,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,6 +164,13 @@ public final class HttpServer {
         } catch (UnknownHostException unknown) {
             return Future.failedFuture(unknown);
         }
+    }
+
+    /** Returns an executor for each event loop whose tasks wait as long as a new connection. Call after {@link #start}. */
+    public List<Executor> arrivalQueues() {
+        return listeners.stream()
+                .<Executor>map(listener -> listener.dispatcher()::runAfterArrivals)
+                .toList();
     }
 
     /** Returns the bound port once {@link #start} has completed. */
