@@ -1,8 +1,8 @@
 package io.balsa.tls;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -10,14 +10,14 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Distinguishes TLS from plaintext by a connection's first byte, then replaces itself with the matching handlers. */
-final class TlsDetector extends ChannelInboundHandlerAdapter {
+final class TlsDetector extends ChannelDuplexHandler {
     /** The type of a TLS record that begins a handshake (RFC 8446, 5.1). */
     static final int HANDSHAKE = 22;
 
     private final TlsPort port;
     private final List<String> protocols;
     private final IntConsumer rejectPlaintext;
-    private final long sinceNanos = System.nanoTime();
+    private long sinceNanos = System.nanoTime();
     private @Nullable Future<?> handshakeTimeout;
 
     TlsDetector(TlsPort port, List<String> protocols, IntConsumer rejectPlaintext) {
@@ -26,10 +26,24 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         this.rejectPlaintext = rejectPlaintext;
     }
 
-    /** Starts the handshake timeout if TLS is required. Otherwise only the port's own idle limits apply. */
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        if (!port.isOptional()) {
+        if (context.channel().config().isAutoRead()) {
+            startTimeout(context);
+        }
+    }
+
+    /** The time for which the server has left a connection unread is not the client's delay. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        startTimeout(context);
+        context.read();
+    }
+
+    /** Starts the handshake timeout if TLS is required. Otherwise only the port's own idle limits apply. */
+    private void startTimeout(ChannelHandlerContext context) {
+        if (!port.isOptional() && handshakeTimeout == null) {
+            sinceNanos = System.nanoTime();
             handshakeTimeout = context.executor()
                     .schedule(
                             () -> {

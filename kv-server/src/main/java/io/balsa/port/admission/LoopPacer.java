@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits the time that one pass of an event loop spends on large request bodies, including rejected ones. A small
- * request, such as a lease renewal, then waits for one time slice instead of a thousand uploads. Owned by that loop.
+ * request, such as a lease renewal, then waits for one time slice instead of a thousand uploads. New connections
+ * are paced in the same way. Owned by that loop.
  */
 public final class LoopPacer {
 
@@ -69,6 +70,19 @@ public final class LoopPacer {
      */
     public void cancel(Runnable resume) {
         paused.remove(resume);
+    }
+
+    /**
+     * Runs a task when the queue has become short. The queue may be refilled from a longer one, so the task lines up
+     * again until it has waited behind {@code aheadMax} entries.
+     */
+    public void runAfterQueue(Runnable task, int aheadMax) {
+        int ahead = paused.size();
+        if (ahead <= RESUMES_PER_ROUND || aheadMax <= 0) {
+            task.run();
+        } else {
+            paused.add(() -> runAfterQueue(task, aheadMax - ahead));
+        }
     }
 
     private void beginRound() {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LoopPacerTest {
     private final Queue<Runnable> passes = new ArrayDeque<>();
@@ -35,6 +38,43 @@ final class LoopPacerTest {
         assertThat(resumed).hasSize(101).isSorted();
         nanos += LoopPacer.ROUND_NANOS;
         assertThat(pacer.pauses(() -> {})).isFalse();
+    }
+
+    @Test
+    void taskRunsAtOnceWithoutAQueue() {
+        pacer.runAfterQueue(() -> resumed.add(1), 1_000);
+
+        assertThat(resumed).containsExactly(1);
+        assertThat(passes).as("timers, which would wake an idle loop").isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"300, 1000, 284, 300", "10000, 1000, 1000, 1064"})
+    void taskWaitsForTheBacklogThatRefillsTheQueue(int backlog, int aheadMax, int servedMin, int servedMax) {
+        assertThat(pacer.pauses(() -> {})).isFalse();
+        nanos += LoopPacer.ROUND_NANOS;
+        Iterator<Integer> waiting = IntStream.range(0, backlog).iterator();
+        IntStream.range(0, 64).forEach(_ -> accept(waiting));
+        List<Integer> servedAhead = new ArrayList<>();
+
+        pacer.runAfterQueue(() -> servedAhead.add(resumed.size()), aheadMax);
+        while (!passes.isEmpty()) {
+            passes.remove().run();
+        }
+
+        assertThat(servedAhead).singleElement().matches(count -> count >= servedMin && count <= servedMax);
+    }
+
+    /** Queues the next connection of a backlog, whose turn makes room for another. */
+    private void accept(Iterator<Integer> backlog) {
+        if (backlog.hasNext()) {
+            int next = backlog.next();
+            assertThat(pacer.pauses(() -> {
+                        resumed.add(next);
+                        accept(backlog);
+                    }))
+                    .isTrue();
+        }
     }
 
     @Test

@@ -35,6 +35,7 @@ final class Connection {
     private final Dispatcher dispatcher;
     private final Channel channel;
     private final RequestFilter filter = new RequestFilter(this);
+    private final Runnable firstRead = this::startReading;
 
     /** The request whose response has not ended yet. */
     private @Nullable Exchange current;
@@ -62,16 +63,15 @@ final class Connection {
     void open() {
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         filter.addTo(channel);
-        TlsPort tls = dispatcher.server.tls();
-        if (tls != null) {
-            tls.accept(channel, _ -> filter.rejectPlaintext());
-        }
-        // A response needs several passes of the event loop, and a burst of first requests would make each take
-        // seconds.
-        if (dispatcher.arrivals.pauses(this::startReading)) {
+        // A response needs several passes of the event loop, which a burst of first requests would lengthen.
+        if (dispatcher.arrivals.pauses(firstRead)) {
             channel.config().setAutoRead(false);
         } else {
             startReading();
+        }
+        TlsPort tls = dispatcher.server.tls();
+        if (tls != null) {
+            tls.accept(channel, _ -> filter.rejectPlaintext());
         }
     }
 
@@ -293,6 +293,7 @@ final class Connection {
 
     /** Releases the budget and the current request. Called when the channel has closed, for any reason. */
     void closed() {
+        dispatcher.arrivals.cancel(firstRead);
         budget.close();
         Exchange exchange = current;
         if (exchange == null) {

@@ -92,13 +92,9 @@ final class Dispatcher {
         connection.open();
     }
 
-    /** Runs a task once this loop has started to read the connections that wait now. Thread-safe. */
+    /** Runs a task after the new connections that wait for this loop, also in the kernel's backlog. Thread-safe. */
     void runAfterArrivals(Runnable task) {
-        context.runOnContext(_ -> {
-            if (!arrivals.pauses(task)) {
-                task.run();
-            }
-        });
+        context.runOnContext(_ -> arrivals.runAfterQueue(task, HttpServer.BACKLOG));
     }
 
     /** Receives each request from Vert.x, valid or not. */

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger("io.balsa.http.HttpServer");
 
+    /** The connections that may wait in the kernel until the port accepts them. */
+    static final int BACKLOG = 4096;
+
     private static final long SWEEP_MILLIS_MAX = 1_000;
     private static final long STOP_SECONDS = 10;
 
@@ -166,7 +169,7 @@ public final class HttpServer {
         }
     }
 
-    /** Returns an executor for each event loop whose tasks wait as long as a new connection. Call after {@link #start}. */
+    /** Returns an executor for each event loop whose tasks wait behind new connections. Call after {@link #start}. */
     public List<Executor> arrivalQueues() {
         return listeners.stream()
                 .<Executor>map(listener -> listener.dispatcher()::runAfterArrivals)
@@ -227,7 +230,7 @@ public final class HttpServer {
 
     private static HttpServerOptions options() {
         return new HttpServerOptions()
-                .setAcceptBacklog(4096)
+                .setAcceptBacklog(BACKLOG)
                 .setHttp2ClearTextEnabled(false)
                 .setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false)

@@ -27,7 +27,7 @@ final class NewConnectionsTest {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final List<Integer> requestsPerPass = new CopyOnWriteArrayList<>();
     private final List<Socket> clients = new ArrayList<>();
-    private final List<Integer> servedAheadOfTask = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Integer> servedAheadOfTask = new CompletableFuture<>();
     private volatile Executor arrivalQueue = Runnable::run;
     private int requestsInThisPass;
     private int served;
@@ -55,7 +55,7 @@ final class NewConnectionsTest {
                     requestsPerPass.stream().mapToInt(count -> count).sum() == BURST);
             assertThat(requestsPerPass).allMatch(count -> count <= PER_PASS_MAX);
             // Short passes must not hide from the lease clock that new connections wait.
-            assertThat(servedAheadOfTask).anyMatch(count -> count > PER_PASS_MAX);
+            assertThat(servedAheadOfTask.join()).isGreaterThan(PER_PASS_MAX);
         } finally {
             released.complete(null);
             for (Socket client : clients) {
@@ -72,9 +72,10 @@ final class NewConnectionsTest {
             exchange.response().send(Problem.badRequest("blocked"));
         });
         routes.get("/count", exchange -> {
-            int servedBefore = ++served;
+            if (served++ == 0) {
+                arrivalQueue.execute(() -> servedAheadOfTask.complete(served));
+            }
             if (requestsInThisPass++ == 0) {
-                arrivalQueue.execute(() -> servedAheadOfTask.add(served - servedBefore));
                 Vertx.currentContext().runOnContext(_ -> {
                     requestsPerPass.add(requestsInThisPass);
                     requestsInThisPass = 0;
