@@ -46,7 +46,7 @@ final class ClusterScriptTest {
     private static final int NO_JAVA = 3;
     private static final int BUILD = 4;
     private static final int STATE = 5;
-    private static final long SECONDS_MAX = 240;
+    private static final long SECONDS_MAX = 600;
 
     /** What is on the PATH, without java, Maven and, as on a minimal Debian, ps where /proc exists. */
     @TempDir

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 final class DivergenceTest {
     private static final Duration FOUND_MAX = Duration.ofSeconds(30);
+    private static final Duration START_MAX = Duration.ofSeconds(90);
 
     @Test
     @Timeout(180)
@@ -32,8 +33,12 @@ final class DivergenceTest {
             ServerProcess wrong = cluster.othersThan(leader).get(0);
             assertThat(wrong.terminate()).isZero();
             TamperedState.flipABitOf("a", cluster.dataOf(wrong.id()));
+            int loggedBefore = wrong.logged().length();
             wrong.start();
             long pid = wrong.pid();
+            await("it has started")
+                    .atMost(START_MAX)
+                    .until(() -> wrong.logged().substring(loggedBefore).contains("serves HTTP"));
             await("it sets its store aside")
                     .atMost(FOUND_MAX)
                     .until(() -> wrong.logged().contains("quarantined its corrupt store"));

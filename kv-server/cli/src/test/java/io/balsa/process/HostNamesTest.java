@@ -29,6 +29,7 @@ final class HostNamesTest {
                 "--config=" + n1.file,
                 "--http=db1.test:" + n1.httpPort,
                 "--raft=db1.test:" + n1.raftPort,
+                "--allow-unauthenticated", // A name can come to mean an address beyond loopback.
                 "--advertise-raft=" + n1.raft,
                 LocalNode.peers(n1),
                 "--etcd-port=" + Ports.free(),

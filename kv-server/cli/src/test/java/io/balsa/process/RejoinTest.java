@@ -39,6 +39,9 @@ final class RejoinTest {
                 BalsaClient client = client(cluster)) {
             ServerProcess follower = cluster.othersThan(cluster.awaitLeader()).get(0);
             Path data = cluster.dataOf(follower.id());
+            // An entry that arrives together with the cluster's first membership change bypasses the write-ahead file.
+            client.put("key", "the first entry");
+            cluster.awaitSameRevision();
             client.put("key", "the last entry");
             cluster.awaitSameRevision();
             // With a checkpoint of the entry, the follower notices the loss itself. The leader notices the older copy.
